@@ -13,11 +13,11 @@ namespace Egregore.Browser;
 /// </summary>
 internal static partial class Frame
 {
-    private static GameTab? s_tab;
+    private static BrowserClient? s_tab;
     private static Assembly? s_rules;
     private static Rehearsal? s_rehearsal;
 
-    private static GameTab Tab => s_tab ?? throw new InvalidOperationException("Start must be called first.");
+    private static BrowserClient Tab => s_tab ?? throw new InvalidOperationException("Start must be called first.");
 
     private static ClientCore Core => Tab.Core;
 
@@ -62,7 +62,7 @@ internal static partial class Frame
         var game = CreateGame(type, defersModules);
         var world = WorldDefinition.Of(game, new WorldOptions { Seed = ulong.Parse(seed), Room = room });
         var options = new ClientCoreOptions { IsSpectator = isSpectator, RoomOptions = roomOptions };
-        s_tab = new GameTab(game, world, name, options, tables, modules, (long)nowMs);
+        s_tab = new BrowserClient(game, world, name, options, tables, modules, (long)nowMs);
     }
 
     /// <summary>For <c>egregore dev</c>: loads a new build of the game's assembly, which later starts use.</summary>
@@ -95,7 +95,7 @@ internal static partial class Frame
     internal static void MoveSeat(int number, double nowMs, byte[] input)
     {
         Core.Seats.Find(number)?.Move(input, (long)nowMs);
-        Tab.Host.Flush();
+        Tab.Platform.Flush();
     }
 
     [JSExport]
@@ -194,7 +194,7 @@ internal static partial class Frame
     internal static void Leave(double nowMs, bool mayReturn)
     {
         Core.Leave((long)nowMs, mayReturn);
-        Tab.Host.Flush();
+        Tab.Platform.Flush();
     }
 
     private static Game CreateGame(string type, bool defersModules)
@@ -209,7 +209,7 @@ internal static partial class Frame
     /// <summary>Sends what a call has queued, without waiting for the next frame.</summary>
     private static T Flushed<T>(T result)
     {
-        Tab.Host.Flush();
+        Tab.Platform.Flush();
         return result;
     }
 }

@@ -15,7 +15,7 @@ internal sealed class Rehearsal
 
     private readonly List<Action> _stages;
     private readonly Action _createTab;
-    private GameTab _tab = null!;
+    private BrowserClient _tab = null!;
 
     // The checkpoints of the current stage: those of this slice, and those of earlier ones.
     private int _reached;
@@ -28,7 +28,7 @@ internal sealed class Rehearsal
     {
         Game game = null!;
         WorldDefinition world = null!;
-        _createTab = () => _tab = new GameTab(game, world, "", new(), tables, [], 0);
+        _createTab = () => _tab = new BrowserClient(game, world, "", new(), tables, [], 0);
         _stages =
         [
             () => game = createGame(),

@@ -13,10 +13,10 @@ internal static partial class Socket
     public const byte Closed = 2;
 
     /// <summary>Drops the message if the socket is not open or its send buffer is full.</summary>
-    [JSImport("socketSend", BrowserEdge.ImportModule)]
+    [JSImport("socketSend", BrowserPlatform.ImportModule)]
     public static partial void Send([JSMarshalAs<JSType.MemoryView>] Span<byte> message);
 
     /// <summary>See <see cref="RecordReader"/>.</summary>
-    [JSImport("socketDrain", BrowserEdge.ImportModule)]
+    [JSImport("socketDrain", BrowserPlatform.ImportModule)]
     public static partial int Drain([JSMarshalAs<JSType.MemoryView>] Span<byte> destination);
 }

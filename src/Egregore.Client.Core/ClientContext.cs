@@ -4,12 +4,12 @@ using Egregore.World.Client;
 
 namespace Egregore.Client.Core;
 
-/// <summary>The state that all parts of a client core share: the player, the game, the host and the time.</summary>
+/// <summary>The state that all parts of a client core share: the player, the game, the platform and the time.</summary>
 internal sealed class ClientContext
 {
-    public ClientContext(IClientCoreHost host, byte[] publicKey, WorldDefinition world, ClientCoreOptions options)
+    public ClientContext(IClientPlatform platform, byte[] publicKey, WorldDefinition world, ClientCoreOptions options)
     {
-        (Host, PublicKey, Self) = (host, publicKey, PeerId.FromPublicKey(publicKey));
+        (Platform, PublicKey, Self) = (platform, publicKey, PeerId.FromPublicKey(publicKey));
         (World, Options) = (world, options);
         Motion =
             world.Motion as IMotion
@@ -17,7 +17,7 @@ internal sealed class ClientContext
         Cache = new ClientCache(world, Self, options.Cache);
     }
 
-    public IClientCoreHost Host { get; }
+    public IClientPlatform Platform { get; }
 
     public ReadOnlyMemory<byte> PublicKey { get; }
 
@@ -47,10 +47,10 @@ internal sealed class ClientContext
 
     public bool IsRollback => Rollback is not null;
 
-    /// <summary>The host's clock at its latest call.</summary>
+    /// <summary>The platform's clock at its latest call.</summary>
     public long NowMs { get; set; }
 
-    /// <summary>The time at which the host draws smoothed fields, minus its clock, in milliseconds.</summary>
+    /// <summary>The time at which the platform draws smoothed fields, minus its clock, in milliseconds.</summary>
     public double SmoothOffsetMs { get; set; }
 
     /// <summary>A buffer for one envelope. A call to another part may overwrite it.</summary>

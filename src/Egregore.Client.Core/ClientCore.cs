@@ -10,17 +10,17 @@ namespace Egregore.Client.Core;
 
 /// <summary>
 /// The client core: a session with the server, a cache with predicted calls, a node of the mesh, and the checks of
-/// neighbours. It does no I/O. Its host (a browser, a bot, the simulator) supplies sockets, peer connections, keys and
-/// time, and implements <see cref="IClientCoreHost"/>.
+/// neighbours. It does no I/O. Its platform (a browser, a bot, the simulator) supplies sockets, peer connections, keys
+/// and time, and implements <see cref="IClientPlatform"/>.
 /// </summary>
 /// <remarks>
-/// Use it on one thread. Times are the host's clock in milliseconds since the Unix epoch, and never decrease. This
+/// Use it on one thread. Times are the platform's clock in milliseconds since the Unix epoch, and never decrease. This
 /// class creates its parts in the order in which they depend on each other, and gives each the parts that it uses. See
 /// docs/internals/peer.md.
 /// </remarks>
 public sealed class ClientCore
 {
-    private readonly HostCrypto _crypto;
+    private readonly PlatformCrypto _crypto;
     private readonly NeighbourTable _neighbours;
     private readonly NeighbourView _view;
     private readonly ServerMessages _serverMessages;
@@ -33,8 +33,8 @@ public sealed class ClientCore
     /// <param name="world">The game's definition.</param>
     /// <param name="options">How the client joins.</param>
     /// <param name="seed">Seeds every random choice; take it from a cryptographic source.</param>
-    /// <param name="host">Performs the I/O.</param>
-    /// <param name="nowMs">The host's clock.</param>
+    /// <param name="platform">Performs the I/O.</param>
+    /// <param name="nowMs">The platform's clock.</param>
     /// <exception cref="ArgumentException">The game has no motion rules, or the key is malformed.</exception>
     public ClientCore(
         ReadOnlyMemory<byte> publicKey,
@@ -42,14 +42,18 @@ public sealed class ClientCore
         WorldDefinition world,
         ClientCoreOptions options,
         ulong seed,
-        IClientCoreHost host,
+        IClientPlatform platform,
         long nowMs
     )
     {
         Name = name;
-        var context = Context = new ClientContext(host, publicKey.ToArray(), world, options) { NowMs = nowMs };
+        var context = Context = new ClientContext(platform, publicKey.ToArray(), world, options) { NowMs = nowMs };
         var prediction = new Prediction(context.Self, context.Motion);
-        (Events, _crypto, _neighbours) = (new GameEvents(world), new HostCrypto(host), new NeighbourTable(context));
+        (Events, _crypto, _neighbours) = (
+            new GameEvents(world),
+            new PlatformCrypto(platform),
+            new NeighbourTable(context)
+        );
 
         Server = new ServerSession(context, prediction, name);
         Datagrams = new DatagramLink(context, Server);
@@ -187,16 +191,16 @@ public sealed class ClientCore
     /// <summary>The server's reason why there is no session. Null if there is one, or if it did not answer.</summary>
     public Refusal? ServerRefusal => Server.Refusal;
 
-    /// <summary>The zone that has taken over the session, or null. The host connects there at once.</summary>
+    /// <summary>The zone that has taken over the session, or null. The platform connects there at once.</summary>
     public Handoff? MovedTo => Server.Moved;
 
     /// <summary>
-    /// Whether the server has not answered for 6.5 s although the socket is open. The host then closes it and
+    /// Whether the server has not answered for 6.5 s although the socket is open. The platform then closes it and
     /// reconnects.
     /// </summary>
     public bool IsServerSilent => Server.IsSilent;
 
-    /// <summary>The server's clock minus the host's, in milliseconds.</summary>
+    /// <summary>The server's clock minus the platform's, in milliseconds.</summary>
     public long ServerOffsetMs => Server.OffsetMs;
 
     /// <summary>The smoothed round trip to the server, in milliseconds; -1 before the first answer.</summary>
@@ -211,7 +215,7 @@ public sealed class ClientCore
     /// <summary>The players nearby, in the order in which they were met.</summary>
     public IReadOnlyList<Neighbour> Neighbours => _neighbours.All;
 
-    /// <summary>The player's own movement. The host advances it once per frame.</summary>
+    /// <summary>The player's own movement. The platform advances it once per frame.</summary>
     public OwnMotion Player { get; }
 
     /// <summary>The further players on this device. They advance with <see cref="Player"/>.</summary>
@@ -283,7 +287,7 @@ public sealed class ClientCore
     /// </summary>
     /// <param name="session">The state of the session.</param>
     /// <param name="known">A batch of messages that repeat the server's rows, results and players.</param>
-    /// <param name="nowMs">The host's clock.</param>
+    /// <param name="nowMs">The platform's clock.</param>
     /// <exception cref="ArgumentException">The welcome is malformed, or a call names no reducer.</exception>
     public void TakeOver(Takeover session, ReadOnlySpan<byte> known, long nowMs)
     {
@@ -302,7 +306,7 @@ public sealed class ClientCore
         Player.ResumeFrom(session.StateTick, session.State.Span, session.Inputs.Span);
     }
 
-    /// <summary>The host could not connect. The refusal is null if the server did not answer.</summary>
+    /// <summary>The platform could not connect. The refusal is null if the server did not answer.</summary>
     public void ServerUnreachable(Refusal? refusal) => Server.OnUnreachable(refusal);
 
     /// <summary>The socket to the server has closed. Direct links stay open, and calls wait.</summary>
@@ -325,15 +329,15 @@ public sealed class ClientCore
     }
 
     /// <summary>
-    /// Returns the zone that may take over the session soon, once for each announcement; otherwise null. The host may
-    /// open a socket there, and use it after <see cref="MovedTo"/>.
+    /// Returns the zone that may take over the session soon, once for each announcement; otherwise null. The platform
+    /// may open a socket there, and use it after <see cref="MovedTo"/>.
     /// </summary>
     public Handoff? TakeNextZone() => Server.TakeNextZone();
 
     /// <summary>
-    /// Closes all links and says goodbye to the server. The host closes the socket when its queue is empty.
+    /// Closes all links and says goodbye to the server. The platform closes the socket when its queue is empty.
     /// </summary>
-    /// <param name="nowMs">The host's clock.</param>
+    /// <param name="nowMs">The platform's clock.</param>
     /// <param name="mayReturn">Whether the player only drops, because its page may be reloading.</param>
     public void Leave(long nowMs, bool mayReturn = false)
     {
@@ -379,7 +383,7 @@ public sealed class ClientCore
 
     /// <summary>Where to draw a neighbour in this frame.</summary>
     /// <param name="neighbour">One of <see cref="Neighbours"/>.</param>
-    /// <param name="nowMs">The host's clock, with fractions where it has them.</param>
+    /// <param name="nowMs">The platform's clock, with fractions where it has them.</param>
     /// <param name="position">The position.</param>
     /// <param name="state">The state that it is moving towards; valid until the next call.</param>
     /// <returns>False while its position is unknown.</returns>
@@ -411,13 +415,13 @@ public sealed class ClientCore
     /// <summary>Whether a direct link to that peer is open.</summary>
     public bool IsDirect(PeerId peer) => Network?.IsDirect(peer) == true;
 
-    /// <summary>Sends a description or a candidate of the host's peer connection to the other side.</summary>
+    /// <summary>Sends a description or a candidate of the platform's peer connection to the other side.</summary>
     /// <param name="peer">The other side.</param>
     /// <param name="connection">The attempt that it belongs to. Signals of an abandoned attempt are dropped.</param>
     /// <param name="type">Offer, answer, candidate or bye.</param>
     /// <param name="data">SDP or a candidate line, at most 16 KiB.</param>
     /// <param name="mid">The media id of a candidate.</param>
-    /// <param name="nowMs">The host's clock.</param>
+    /// <param name="nowMs">The platform's clock.</param>
     public void LocalSignal(PeerId peer, uint connection, SignalType type, string data, string mid, long nowMs)
     {
         Context.NowMs = nowMs;
@@ -483,14 +487,14 @@ public sealed class ClientCore
         return Network?.Signalling.Meet(code) == true;
     }
 
-    /// <summary>Completes <see cref="IClientCoreHost.Sign"/>. An empty signature means that it failed.</summary>
+    /// <summary>Completes <see cref="IClientPlatform.Sign"/>. An empty signature means that it failed.</summary>
     public void Signed(uint request, ReadOnlySpan<byte> signature, long nowMs)
     {
         Context.NowMs = nowMs;
         _crypto.OnSigned(request, signature);
     }
 
-    /// <summary>Completes <see cref="IClientCoreHost.Verify"/>.</summary>
+    /// <summary>Completes <see cref="IClientPlatform.Verify"/>.</summary>
     public void Verified(uint request, bool valid, long nowMs)
     {
         Context.NowMs = nowMs;

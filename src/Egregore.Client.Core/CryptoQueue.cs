@@ -1,10 +1,10 @@
 namespace Egregore.Client.Core;
 
 /// <summary>
-/// Bounds the signatures and verifications that wait for the host. Each user has its own queue, so a flood of one kind
-/// cannot block another.
+/// Bounds the signatures and verifications that wait for the platform. Each user has its own queue, so a flood of one
+/// kind cannot block another.
 /// </summary>
-internal sealed class CryptoQueue(HostCrypto crypto)
+internal sealed class CryptoQueue(PlatformCrypto crypto)
 {
     public const int PendingMax = 64;
 
@@ -15,7 +15,7 @@ internal sealed class CryptoQueue(HostCrypto crypto)
 
     public bool CanVerify => _verifying < PendingMax;
 
-    /// <summary>Check <see cref="CanSign"/> first. The callback gets no bytes if the host cannot sign.</summary>
+    /// <summary>Check <see cref="CanSign"/> first. The callback gets no bytes if the platform cannot sign.</summary>
     public void Sign(ReadOnlySpan<byte> bytes, Action<ReadOnlyMemory<byte>> then)
     {
         _signing++;

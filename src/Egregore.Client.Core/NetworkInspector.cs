@@ -52,7 +52,7 @@ public sealed class NetworkInspector : IDisposable
 
     /// <summary>
     /// Sends a ping on the datagram channel, and a heartbeat on each direct link. The core ignores the answers, so the
-    /// host has to watch for them.
+    /// platform has to watch for them.
     /// </summary>
     /// <param name="id">The answers repeat it. It must be at least 2^30, beyond the core's own ids.</param>
     /// <returns>False if there is no datagram channel.</returns>

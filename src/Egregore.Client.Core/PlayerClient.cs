@@ -53,13 +53,13 @@ public abstract class PlayerClient
     /// <summary>The value for <see cref="ClientCoreOptions.Schemas"/>.</summary>
     protected ReadOnlyMemory<byte> Schemas => new GameLayouts(Definition).Bytes;
 
-    /// <summary>Whether the host has closed its connections for good.</summary>
+    /// <summary>Whether the platform has closed its connections for good.</summary>
     protected bool HasLeft { get; set; }
 
-    /// <summary>The server's time, for drawing. The host advances it.</summary>
+    /// <summary>The server's time, for drawing. The platform advances it.</summary>
     protected ServerClock Clock { get; private set; } = null!;
 
-    /// <summary>The host's clock, with fractions where it has them.</summary>
+    /// <summary>The platform's clock, with fractions where it has them.</summary>
     protected abstract double NowMs { get; }
 
     /// <summary>
@@ -119,14 +119,14 @@ public abstract class PlayerClient
 
     /// <summary>Creates <see cref="ClientCore"/>. Its modules have not started yet.</summary>
     protected ClientCore CreateCore(
-        IClientCoreHost host,
+        IClientPlatform platform,
         ReadOnlyMemory<byte> key,
         string name,
         ClientCoreOptions options,
         ulong seed
     )
     {
-        ClientCore = new ClientCore(key, PlayerName.Clean(name), Definition, options, seed, host, (long)NowMs);
+        ClientCore = new ClientCore(key, PlayerName.Clean(name), Definition, options, seed, platform, (long)NowMs);
         ClientCore.Modules.MessageReceived += (module, message) => ModuleMessageReceived?.Invoke(module, message);
         _leaderboards = new Leaderboards(ClientCore);
         Clock = new ServerClock(ClientCore, _game.SmoothDelayMs);
@@ -134,7 +134,7 @@ public abstract class PlayerClient
         return ClientCore;
     }
 
-    /// <summary>Runs one frame. The host delivers received messages before it.</summary>
+    /// <summary>Runs one frame. The platform delivers received messages before it.</summary>
     protected void RunFrame(long nowMs, double motionMs)
     {
         ClientCore.Tick(nowMs);

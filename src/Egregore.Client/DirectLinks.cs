@@ -15,7 +15,7 @@ namespace Egregore.Client;
 /// <param name="host">The sockets, shared by all clients in the process.</param>
 /// <param name="certificate">The certificate presented to every peer.</param>
 /// <param name="onProblem">Told why a link cannot be opened, on the client's thread.</param>
-public sealed class DirectLinks(RtcHost host, RtcCertificate certificate, Action<string> onProblem) : IDisposable
+public sealed class DirectLinks(RtcEndpoint host, RtcCertificate certificate, Action<string> onProblem) : IDisposable
 {
     private const int LinksMax = 32;
     private const int MessageBytesMax = 64 * 1024;

@@ -24,7 +24,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     private const int IdleCheckSeconds = 5;
     private const int IdleChecksMax = 4;
 
-    private readonly IGameHost _host;
+    private readonly IGameClientPlatform _platform;
     private readonly HttpClient? _http;
     private readonly PlayerKey _key;
     private readonly IDisposable? _rtc;
@@ -40,7 +40,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     private bool _hasJoined;
 
     private GameClient(
-        IGameHost? local,
+        IGameClientPlatform? local,
         Game game,
         HttpClient? http,
         PlayerKey key,
@@ -64,7 +64,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         var isDirect = local is null && options is { Direct: true, Spectate: false };
         if (OperatingSystem.IsBrowser())
         {
-            _host = new BrowserHost(room, new ServerLogin(http!), key, isDirect, options.HideAddress);
+            _platform = new BlazorPlatform(room, new ServerLogin(http!), key, isDirect, options.HideAddress);
         }
         else
         {
@@ -73,17 +73,17 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
             var rtc = isDirect ? OpenRtc(http!.BaseAddress!) : null;
             var links = rtc is null ? null : new DirectLinks(rtc, RtcCertificate.Generate(), OnLinkProblem);
             links?.HidesAddress = options.HideAddress;
-            (_rtc, _host) = (rtc, local ?? new NativeHost(room, new ServerLogin(http!), key.Native, links));
+            (_rtc, _platform) = (rtc, local ?? new NativePlatform(room, new ServerLogin(http!), key.Native, links));
             _store = options.ModulesFolder is { } folder ? new ModuleStore(folder) : null;
         }
 
         var randomSeed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
-        _host.ClientCore = CreateCore(_host, playerKey, options.Name, joining, randomSeed);
+        _platform.ClientCore = CreateCore(_platform, playerKey, options.Name, joining, randomSeed);
         ClientCore.LinkWithStrangers = options.LinkWithStrangers;
         ClientCore.Cache.Db.Meter.Clock = time;
         ClientCore.Modules.Failed += OnModuleFailed;
         ClientCore.Modules.Start(game);
-        ClientCore.IceServersReceived += _host.UseIce;
+        ClientCore.IceServersReceived += _platform.UseIce;
         ClientCore.Cache.Settled = Settled;
         ClientCore.Cache.PredictionFailed = OnPredictionFailed;
         ClientCore.RefusedByServer += refusal => NoticeReceived?.Invoke(refusal.Text);
@@ -109,7 +109,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     public bool IsLive => ClientCore.IsLive;
 
     /// <summary>The number of open direct links to other players.</summary>
-    public int DirectLinkCount => _host.DirectLinkCount;
+    public int DirectLinkCount => _platform.DirectLinkCount;
 
     /// <summary>
     /// Why a direct link, or UDP to the server, last failed to open; null if none has. The game then plays through the
@@ -143,9 +143,9 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         CancellationToken cancellationToken = default
     ) => JoinAsync(server, game, options ?? new(), time, earlierKey: null, attempt: 1, cancellationToken);
 
-    /// <summary>Joins a room in this process. The client then owns the host and the key.</summary>
+    /// <summary>Joins a room in this process. The client then owns the platform and the key.</summary>
     internal static async Task<GameClient> JoinAsync(
-        IGameHost local,
+        IGameClientPlatform local,
         Game game,
         EcdsaP256 key,
         ulong seed,
@@ -217,7 +217,11 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
                 time ?? TimeProvider.System
             );
             if (OperatingSystem.IsBrowser())
-                await ((BrowserHost)client._host).LoadAsync(http.BaseAddress!, () => (long)client.NowMs, limit.Token);
+                await ((BlazorPlatform)client._platform).LoadAsync(
+                    http.BaseAddress!,
+                    () => (long)client.NowMs,
+                    limit.Token
+                );
             limit.CancelAfter(JoinTimeoutMs);
             await client.EnterAsync(() => limit.CancelAfter(JoinTimeoutMs), limit.Token);
             return client;
@@ -312,7 +316,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         // Continuations run inline, on the program's own thread.
         var answer = new TaskCompletionSource<ReadOnlyMemory<byte>>();
         _calls[request] = answer;
-        _host.Flush();
+        _platform.Flush();
         return answer.Task;
     }
 
@@ -343,7 +347,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     {
         var now = NowMs;
         Volatile.Write(ref _idleChecks, 0);
-        _host.Pump((long)now);
+        _platform.Pump((long)now);
         RunFrame((long)now, now);
         UpdatePlayers(now);
         Clock.Advance(now);
@@ -382,8 +386,8 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
             return;
         HasLeft = true;
         _idleTimer.Dispose();
-        await _host.LeaveAsync((long)NowMs);
-        await _host.DisposeAsync();
+        await _platform.LeaveAsync((long)NowMs);
+        await _platform.DisposeAsync();
         _rtc?.Dispose();
         _key.Dispose();
         _http?.Dispose();
@@ -404,7 +408,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
             Task.Run(() => DisposeAsync().AsTask()).GetAwaiter().GetResult();
     }
 
-    protected override void Flush() => _host.Flush();
+    protected override void Flush() => _platform.Flush();
 
     private void UpdatePlayers(double nowMs)
     {
@@ -429,11 +433,11 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
             new(id, name, at.X / 256, at.Y / 256, at.Z / 256, state.ToArray());
     }
 
-    private RtcHost? OpenRtc(Uri server)
+    private RtcEndpoint? OpenRtc(Uri server)
     {
         try
         {
-            return new RtcHost(new RtcHostOptions { IncludeLoopback = server.IsLoopback });
+            return new RtcEndpoint(new RtcHostOptions { IncludeLoopback = server.IsLoopback });
         }
         catch (RtcException e)
         {
@@ -445,12 +449,12 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     private async Task EnterAsync(Action? onProgress, CancellationToken cancel)
     {
         _store?.Attach(ClientCore, (long)NowMs);
-        await _host.ConnectAsync((long)NowMs, cancel);
+        await _platform.ConnectAsync((long)NowMs, cancel);
         var receivedBytes = 0L;
         while (true)
         {
             Update();
-            // A world that is stopping moves to another node or version, and the host reconnects to it.
+            // A world that is stopping moves to another node or version, and the platform reconnects to it.
             if (ClientCore.MovedTo is null && ClientCore.ServerRefusal is { Code: not RefusalCode.Stopping } refusal)
             {
                 throw new HttpRequestException(

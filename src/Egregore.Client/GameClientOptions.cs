@@ -26,7 +26,7 @@ public sealed record GameClientOptions
     public string? KeyFile { get; init; }
 
     /// <summary>
-    /// A JSON Web Token of the host, which signs this device in to an account. The game must list
+    /// A JSON Web Token of the platform, which signs this device in to an account. The game must list
     /// <c>AccountsModule</c>. With a <see cref="KeyFile"/>, the device stays signed in. Default null: no sign-in.
     /// </summary>
     public string? Token { get; init; }

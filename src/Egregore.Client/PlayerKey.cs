@@ -17,7 +17,7 @@ internal sealed class PlayerKey(EcdsaP256? native) : IDisposable
     public static async Task<PlayerKey> LoadAsync(string? path, CancellationToken cancel)
     {
         if (OperatingSystem.IsBrowser())
-            await BrowserHost.StartAsync(cancel);
+            await BlazorPlatform.StartAsync(cancel);
         return new(OperatingSystem.IsBrowser() ? null : Load(path));
     }
 

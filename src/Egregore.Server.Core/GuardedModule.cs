@@ -33,7 +33,7 @@ internal sealed class GuardedModule(string name, Database db, WorldLog log)
     }
 
     /// <summary>Creates a module's world part. Returns false if it has none.</summary>
-    public bool TryStart(Module module, IWorldHost host)
+    public bool TryStart(Module module, IWorldModuleContext host)
     {
         if (module.CreateWorld(host) is not { } part)
             return false;

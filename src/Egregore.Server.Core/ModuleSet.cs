@@ -26,7 +26,7 @@ internal sealed class ModuleSet(Database db, SessionSender sender, WorldLog log)
     /// <summary>Creates the modules' world parts.</summary>
     /// <param name="modules">The game's.</param>
     /// <param name="hostOf">Creates what a module sees of its world.</param>
-    public void Start(IEnumerable<Module> modules, Func<GuardedModule, Modules.IWorldHost> hostOf)
+    public void Start(IEnumerable<Module> modules, Func<GuardedModule, Modules.IWorldModuleContext> hostOf)
     {
         foreach (var module in modules)
         {

@@ -224,7 +224,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
 
         // The loop does not run yet, so nothing could try again later.
         _parts.Shared?.MayBlock = true;
-        _parts.Modules.Start(Game.ActiveModules, module => new ModuleContext(module, _parts.ForModules));
+        _parts.Modules.Start(Game.ActiveModules, module => new WorldModuleContext(module, _parts.ForModules));
         Resume(formerHost is { } id ? [.. Enumerable.Range(0, Game.LocalPlayersMax).Select(id.LocalSeat)] : [], NowMs);
         _parts.Shared?.MayBlock = false;
         Refresh();

@@ -242,7 +242,7 @@ public sealed class EgregoreServer : IAsyncDisposable
         if (succession.Predecessors is [])
             ProbePorts(options, inherited: []);
         else
-            services.GetRequiredService<SharedHost>().JoinSharing();
+            services.GetRequiredService<SharedTablesService>().JoinSharing();
         services.GetRequiredService<WorldSupervisor>();
     }
 

@@ -113,7 +113,7 @@ public static class EgregoreServices
         services.TryAddSingleton<SocketEndpoint>();
         services.TryAddSingleton<GameFiles>();
         services.TryAddSingleton<PageFiles>();
-        services.TryAddSingleton<SharedHost>();
+        services.TryAddSingleton<SharedTablesService>();
         services.TryAddSingleton<RoomSchemas>();
         services.TryAddSingleton(WorldStorage.OpenWorld);
         // Each restart of the main world has statistics of its own.
@@ -125,7 +125,7 @@ public static class EgregoreServices
         services.TryAddSingleton<EgregoreWorlds>(s =>
             new(
                 s.GetRequiredService<WorldCalls>(),
-                s.GetRequiredService<SharedHost>(),
+                s.GetRequiredService<SharedTablesService>(),
                 s.GetRequiredService<RoomSaves>(),
                 s.GetRequiredService<PlayerDirectory>()
             )
@@ -150,7 +150,7 @@ public static class EgregoreServices
             s.GetRequiredService<MainWorld>(),
             s.GetRequiredService<GameRooms>(),
             s.GetRequiredService<RoomWaker>(),
-            s.GetRequiredService<SharedHost>(),
+            s.GetRequiredService<SharedTablesService>(),
             s.GetRequiredService<GameFiles>(),
             s.GetRequiredService<NodeDrain>(),
             s.GetRequiredService<ServerOptions>(),

@@ -19,11 +19,11 @@ namespace Egregore.Server;
 public sealed partial class EgregoreWorlds
 {
     private readonly WorldCalls _calls;
-    private readonly SharedHost _shared;
+    private readonly SharedTablesService _shared;
     private readonly RoomSaves _saves;
     private readonly PlayerDirectory _players;
 
-    internal EgregoreWorlds(WorldCalls calls, SharedHost shared, RoomSaves saves, PlayerDirectory players)
+    internal EgregoreWorlds(WorldCalls calls, SharedTablesService shared, RoomSaves saves, PlayerDirectory players)
     {
         _calls = calls;
         _shared = shared;

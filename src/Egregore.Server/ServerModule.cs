@@ -59,7 +59,7 @@ public abstract class ServerModule
     public virtual bool UsesMicrophone => false;
 
     /// <summary>
-    /// Registers services. World parts get them through <see cref="Modules.IWorldHost.Services"/>. Use
+    /// Registers services. World parts get them through <see cref="Modules.IWorldModuleContext.Services"/>. Use
     /// <see cref="ModuleServices.AddModuleOptions{T}"/> for a configuration section. It may be called more than once,
     /// with different collections.
     /// </summary>

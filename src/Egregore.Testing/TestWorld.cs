@@ -119,7 +119,7 @@ public partial class TestWorld
     internal Func<VirtualClient, VirtualClient, TestNetwork?> Path { get; set; }
 
     /// <summary>Takes the players' connections in place of the server.</summary>
-    internal Func<VirtualClient, IConnectionHost>? Endpoint { get; init; }
+    internal Func<VirtualClient, IConnectionTransport>? Endpoint { get; init; }
 
     /// <summary>Intercepts each write to a journal, with the world's name. It may drop the write, or throw.</summary>
     internal Action<string, Action> Disk { get; set; } = (_, write) => write();

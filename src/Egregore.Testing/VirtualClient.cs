@@ -15,7 +15,7 @@ internal delegate void SendFilter(PeerId to, byte[] message, Action<byte[]> send
 /// it connects and reconnects, batches messages, opens direct links, and signs.
 /// </summary>
 internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, string address)
-    : IClientCoreHost,
+    : IClientPlatform,
         IVirtualClient
 {
     private const int RetryFirstMs = 250;

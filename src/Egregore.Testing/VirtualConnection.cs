@@ -29,7 +29,7 @@ internal sealed class VirtualConnection : MemoryConnection
     private readonly VirtualChannel _down;
 
     public VirtualConnection(
-        IConnectionHost host,
+        IConnectionTransport host,
         IVirtualClient client,
         string address,
         VirtualClock clock,

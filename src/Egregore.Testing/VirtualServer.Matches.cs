@@ -5,7 +5,7 @@ using Egregore.Server.Core.Sessions;
 namespace Egregore.Testing;
 
 // The rooms and the timer of matchmaking.
-internal sealed partial class VirtualServer : IMatchHost
+internal sealed partial class VirtualServer : IMatchmakerContext
 {
     public Matchmaker Matchmaker => field ??= new Matchmaker(_test.Options.Server.Matchmaking, _test.Clock, this);
 

@@ -37,7 +37,7 @@ public sealed class RtcDatagramChannel : IHostClient, IDtlsOwner, IDisposable
     private static byte[]? _packet;
 
     private readonly Lock _lock = new();
-    private readonly RtcHost _host;
+    private readonly RtcEndpoint _host;
     private readonly RtcDatagramHandler _onMessage;
     private readonly IceCredentials _credentials = IceCredentials.Create(RandomNumberGenerator.Fill);
     private readonly DatagramAssociation _sctp;
@@ -55,7 +55,7 @@ public sealed class RtcDatagramChannel : IHostClient, IDtlsOwner, IDisposable
     /// <param name="onMessage">Gets the client's messages, possibly reordered or repeated.</param>
     /// <exception cref="RtcException">The offer is invalid, or the host is full.</exception>
     public RtcDatagramChannel(
-        RtcHost host,
+        RtcEndpoint host,
         RtcCertificate certificate,
         string offer,
         IEnumerable<IPAddress> addresses,

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Egregore.WebRtc;
 
-/// <summary>The addresses and bounds of an <see cref="RtcHost"/>.</summary>
+/// <summary>The addresses and bounds of an <see cref="RtcEndpoint"/>.</summary>
 public sealed record RtcHostOptions
 {
     /// <summary>The UDP port, which all connections of the host share; 0 lets the system choose.</summary>

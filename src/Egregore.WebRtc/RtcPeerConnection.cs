@@ -36,7 +36,7 @@ public sealed class RtcPeerConnection : IDisposable
     /// <param name="configuration">The servers and the certificate.</param>
     /// <param name="host">The host that owns the UDP port. Two ports can have only one connection between them.</param>
     /// <exception cref="RtcException">The host is full.</exception>
-    public RtcPeerConnection(RtcConfiguration configuration, RtcHost host)
+    public RtcPeerConnection(RtcConfiguration configuration, RtcEndpoint host)
     {
         _certificate = configuration.Certificate ?? RtcCertificate.Generate();
         Transport = new PeerTransport(this, host, configuration);

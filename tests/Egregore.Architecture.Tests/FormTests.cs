@@ -54,9 +54,11 @@ public sealed class FormTests
             where path.EndsWith(".cs", StringComparison.Ordinal)
             let folders = Path.GetRelativePath(Repository.Root, path).Split(Path.DirectorySeparatorChar)[..^1]
             let folder = string.Join('.', folders.SkipWhile(name => name.Split('.')[0] != "Egregore"))
+            // The class Game has the name that the namespace of its project would have.
+            let expected = folder.Replace("Egregore.Game", "Egregore", StringComparison.Ordinal)
             from line in File.ReadLines(path)
             where folder != "" && line.StartsWith("namespace Egregore", StringComparison.Ordinal)
-            where !$"namespace {folder}.".StartsWith(line.Replace(';', '.'), StringComparison.Ordinal)
+            where !$"namespace {expected}.".StartsWith(line.Replace(';', '.'), StringComparison.Ordinal)
             select path;
 
         Assert.Empty(misplaced);

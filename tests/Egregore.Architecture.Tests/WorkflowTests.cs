@@ -31,7 +31,7 @@ public sealed partial class WorkflowTests
         {
             ["./test" or "./soak", ..] => true,
             ["node", "build/make.mjs", var step, ..] => File.ReadLines(Path.Combine(Repository.Root, "test"))
-                .Any(line => Regex.IsMatch(line, $@"^[^#]*\bbuild {Regex.Escape(step)}( |$)")),
+                .Any(line => Regex.IsMatch(line, $@"^[^#]*\bbuild {Regex.Escape(step)}( |;|$)")),
             _ => false,
         };
 

@@ -2,7 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Builds tests/games/Homestead from the packages. Its page uses each module in a room on the device.</summary>
+/// <summary>
+/// Builds tests/games/Homestead from the packages. Its page uses each module in a room on the device.
+/// </summary>
 [Trait("Suite", "Full")]
 public sealed class HostedModuleTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {

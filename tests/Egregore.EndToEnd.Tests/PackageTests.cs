@@ -20,8 +20,9 @@ public sealed class PackageTests
         "Egregore.Hosts",
         "Egregore.Hosts.Native",
         "Egregore.Payments",
+        "Egregore.Server.Core",
         "Egregore.Voice",
-        .. "Server Client Testing Server.Core Accounts Helpers Physics Photos Content Language Npcs Voxels Cluster WebRtc"
+        .. "Server Client Testing Accounts Helpers Physics Photos Content Language Npcs Voxels Cluster WebRtc"
             .Split(' ')
             .Select(name => "Egregore." + name),
     ];

@@ -54,7 +54,10 @@ public sealed class ServerlessTests(BrowserFixture browser) : IClassFixture<Brow
         Assert.False((bool)hosts["server"]!);
         Assert.Equal("wss://relay.example", (string?)hosts["relays"]![0]);
         Assert.All(Directory.GetFiles(_folder, "*", SearchOption.AllDirectories), file =>
-            Assert.DoesNotMatch(@"^(console|appeal|appsettings|Egregore\.Server)|\.(br|gz)$", Path.GetFileName(file))
+            Assert.DoesNotMatch(
+                @"^(console|appeal|appsettings|Egregore\.Server(?!\.Core))|\.(br|gz)$",
+                Path.GetFileName(file)
+            )
         );
     }
 

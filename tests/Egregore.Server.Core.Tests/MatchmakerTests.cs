@@ -7,7 +7,7 @@ using Egregore.Testing;
 namespace Egregore.Server.Core.Tests;
 
 /// <summary>The queue alone, with many players and without rooms.</summary>
-public sealed class MatchmakerTests : IMatchHost
+public sealed class MatchmakerTests : IMatchmakerContext
 {
     private readonly VirtualClock _clock = new();
     private readonly List<MatchMember[]> _matches = [];
@@ -313,11 +313,11 @@ public sealed class MatchmakerTests : IMatchHost
         Assert.Equal("A member of the party has stopped searching.", Assert.Single(_results).Text);
     }
 
-    void IMatchHost.After(int delayMs, Action action) { }
+    void IMatchmakerContext.After(int delayMs, Action action) { }
 
-    void IMatchHost.ListVacancies(Action<IReadOnlyList<MatchVacancy>> done) { }
+    void IMatchmakerContext.ListVacancies(Action<IReadOnlyList<MatchVacancy>> done) { }
 
-    void IMatchHost.Place(string? room, string[] addresses, RoomOrder order, Action<string, RoomAnswer> done)
+    void IMatchmakerContext.Place(string? room, string[] addresses, RoomOrder order, Action<string, RoomAnswer> done)
     {
         Assert.Equal(VerifyError.None, MatchPlacement.TryRead(order.Placement.Span, out var placement));
         _matches.Add([.. placement!.Members]);

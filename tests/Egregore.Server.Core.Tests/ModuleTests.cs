@@ -125,21 +125,21 @@ public sealed class ModuleTests
 
     private sealed class BrokenModule : Module
     {
-        public override WorldModule CreateWorld(IWorldHost world) => throw new FormatException();
+        public override WorldModule CreateWorld(IWorldModuleContext world) => throw new FormatException();
     }
 
     private sealed class ProbeModule(List<Probe> parts) : Module
     {
-        public override WorldModule CreateWorld(IWorldHost world)
+        public override WorldModule CreateWorld(IWorldModuleContext world)
         {
             parts.Add(new Probe(world));
             return parts[^1];
         }
     }
 
-    private sealed class Probe(IWorldHost world) : WorldModule
+    private sealed class Probe(IWorldModuleContext world) : WorldModule
     {
-        public IWorldHost World => world;
+        public IWorldModuleContext World => world;
 
         public List<string> Events { get; } = [];
 

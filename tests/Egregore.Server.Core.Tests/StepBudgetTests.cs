@@ -373,7 +373,7 @@ public sealed partial class StepBudgetTests
 
     private sealed class Leech : Module
     {
-        public override WorldModule CreateWorld(IWorldHost world) => new ServerSide();
+        public override WorldModule CreateWorld(IWorldModuleContext world) => new ServerSide();
 
         private sealed class ServerSide : WorldModule
         {

@@ -73,12 +73,12 @@ public sealed partial class TestPlayerTests
 
     private sealed class EchoModule : Module
     {
-        public override WorldModule CreateWorld(IWorldHost world) => new EchoWorld(world);
+        public override WorldModule CreateWorld(IWorldModuleContext world) => new EchoWorld(world);
 
         public override ClientModule CreateClient() => new EchoClient();
     }
 
-    private sealed class EchoWorld(IWorldHost world) : WorldModule
+    private sealed class EchoWorld(IWorldModuleContext world) : WorldModule
     {
         public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs) =>
             world.Send(player, message);
@@ -88,7 +88,7 @@ public sealed partial class TestPlayerTests
     {
         public override byte[] HandleRequest(ReadOnlySpan<byte> request)
         {
-            Host.Emit(request);
+            Context.Emit(request);
             return request.ToArray();
         }
     }

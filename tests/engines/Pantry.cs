@@ -165,7 +165,7 @@ public sealed partial class EchoModule : Module
     [Table(Name = "EchoJars")]
     public partial record Jar([Key] int Id);
 
-    public override WorldModule CreateWorld(IWorldHost world) => new Echo(world);
+    public override WorldModule CreateWorld(IWorldModuleContext world) => new Echo(world);
 
     public override ClientModule CreateClient() => new Mirror();
 
@@ -178,7 +178,7 @@ public sealed partial class EchoModule : Module
         }
     }
 
-    private sealed class Echo(IWorldHost world) : WorldModule
+    private sealed class Echo(IWorldModuleContext world) : WorldModule
     {
         public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs) =>
             world.Send(player, message);

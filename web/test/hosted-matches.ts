@@ -1,4 +1,5 @@
-// Matches of tests/games/Tally in which devices fail. The server is the browser's .NET program, and the client is the page's.
+// Matches of tests/games/Tally in which devices fail. The server is the browser's .NET program, and the client is the
+// page's.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';

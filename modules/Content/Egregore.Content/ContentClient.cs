@@ -43,7 +43,7 @@ public sealed class ContentClient : ClientModule
     public bool Has(ContentId id) => Node.Library.Find(id) is { IsRemoved: false };
 
     /// <summary>Proposes an asset. Returns null, or a sentence that says why it cannot be shared.</summary>
-    public string? Share(ReadOnlyMemory<byte> asset) => Node.Outbox.Share(asset);
+    public string? Share(ReadOnlyMemory<byte> asset) => Node.PendingShares.Share(asset);
 
     /// <summary>Searches the peers for an asset, which then enters the library.</summary>
     public void Search(ContentId id) => Node.HashTable.Find(id);
@@ -52,18 +52,18 @@ public sealed class ContentClient : ClientModule
     public void Search(string words) => Node.HashTable.Find(words);
 
     /// <inheritdoc/>
-    public override void Start(IClientHost host)
+    public override void Start(IClientModuleContext context)
     {
-        base.Start(host);
-        Node = new(host, _catalog);
-        _drafts = new(host, Node);
-        _studio = new(host, Node, _drafts);
+        base.Start(context);
+        Node = new(context, _catalog);
+        _drafts = new(context, Node);
+        _studio = new(context, Node, _drafts);
         Node.Library.Added += entry => Accepted?.Invoke(entry.Asset);
         Node.Library.Changed += _ => _isChanged = true;
         Node.Roster.Changed += previous => _isChanged |= previous.Time != Node.Roster.Voters.Time;
         Node.Contests.Changed += () => _isChanged = true;
         // The player's own changes are saved at once, since the page may close next.
-        Node.Outbox.Added += _ => Save();
+        Node.PendingShares.Added += _ => Save();
         Node.Ratings.Published += Save;
         _drafts.ProfileChanged += Save;
     }
@@ -73,7 +73,7 @@ public sealed class ContentClient : ClientModule
     {
         Node.Tick();
         _studio.Tick();
-        if (_isChanged && Host.NowMs >= _saveDueMs)
+        if (_isChanged && Context.NowMs >= _saveDueMs)
             Save();
     }
 
@@ -104,7 +104,7 @@ public sealed class ContentClient : ClientModule
                 break;
             // While peers are voting on the player's asset, wait for their certificate.
             case Certificate certificate
-                when !Node.Outbox.IsInVote(TrustedBytes.Read<Proposal>(certificate.Proposal).AssetId()):
+                when !Node.PendingShares.IsInVote(TrustedBytes.Read<Proposal>(certificate.Proposal).AssetId()):
                 Node.Certificates.ApplyTrusted(certificate);
                 break;
             case Ratings ratings:
@@ -116,7 +116,7 @@ public sealed class ContentClient : ClientModule
             case Receipt { AssetId.IsEmpty: true } refusal:
                 _studio.Notify(refusal.Problem);
                 break;
-            case Receipt receipt when Node.Outbox.Remove(ContentId.Read(receipt.AssetId.Span)) is { } proposal:
+            case Receipt receipt when Node.PendingShares.Remove(ContentId.Read(receipt.AssetId.Span)) is { } proposal:
                 Save();
                 _studio.OnReceipt(proposal, receipt.Problem);
                 break;
@@ -142,7 +142,7 @@ public sealed class ContentClient : ClientModule
         foreach (var record in saved.Contests)
             Node.Contests.Book.Add(record);
         foreach (var proposal in saved.Outbox)
-            Node.Outbox.Restore(proposal);
+            Node.PendingShares.Restore(proposal);
         Node.Library.Load(() => Array.ForEach([.. saved.Assets], Restore));
         _drafts.Restore(saved);
         // A roster that arrived first was saved with an empty library.
@@ -164,7 +164,7 @@ public sealed class ContentClient : ClientModule
     private void Save()
     {
         _isChanged = false;
-        _saveDueMs = Host.NowMs + SaveMs;
+        _saveDueMs = Context.NowMs + SaveMs;
         var assets =
             from entry in Node.Library.Held
             from round in entry.Decisions
@@ -178,11 +178,11 @@ public sealed class ContentClient : ClientModule
         {
             Assets = [.. assets],
             Memories = _drafts.Memories.Export(),
-            Profile = _drafts.Preferences.Export(Host.Self),
+            Profile = _drafts.Preferences.Export(Context.Self),
             Roster = Node.Roster.Voters.Roster,
             Contests = [.. Node.Contests.Book.Records],
-            Outbox = [.. Node.Outbox.Proposals],
+            Outbox = [.. Node.PendingShares.Proposals],
         };
-        Host.Save(state.ToArray());
+        Context.Save(state.ToArray());
     }
 }

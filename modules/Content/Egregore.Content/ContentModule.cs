@@ -108,7 +108,7 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
             : null;
 
     /// <inheritdoc/>
-    public override WorldModule? CreateWorld(IWorldHost world)
+    public override WorldModule? CreateWorld(IWorldModuleContext world)
     {
         // An unsupported record type fails here at startup, instead of later on a player's page.
         foreach (var kind in Catalog.Kinds.Except(StandardContent.All))

@@ -10,7 +10,7 @@ namespace Egregore.Helpers;
 /// The load of the console's demonstration: piles of rubble that are blasted apart again and again. Each frame of
 /// each pile is a real task of the physics kernel. The piles belong to no world, so it works in any game.
 /// </summary>
-internal sealed class BlastDemo(WorkHost work, TimeProvider time)
+internal sealed class BlastDemo(WorkService work, TimeProvider time)
 {
     private const int Piles = 12,
         PileSide = 3,

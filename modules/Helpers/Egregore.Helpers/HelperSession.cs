@@ -11,10 +11,10 @@ namespace Egregore.Helpers;
 
 /// <summary>One helper's socket: its hello, and the messages between it and the coordinator.</summary>
 /// <remarks>The members of <see cref="IHelperLink"/> run under the host's lock.</remarks>
-internal sealed class HelperSession(ModuleSocket socket, WorkHost host) : ISocketHandler, IHelperLink
+internal sealed class HelperSession(ModuleSocket socket, WorkService host) : ISocketHandler, IHelperLink
 {
     /// <summary>A message holds one task's output.</summary>
-    public const int MessageBytesMax = IWorkHost.TaskBytesMax;
+    public const int MessageBytesMax = IWorkService.TaskBytesMax;
     public const int BytesPerSecond = 16 << 20;
 
     private static readonly VerifyLimits HelloLimits = VerifyLimits.OfSize(ProtocolLimits.MessageBytesMax);
@@ -157,7 +157,7 @@ internal sealed class HelperSession(ModuleSocket socket, WorkHost host) : ISocke
             Peer = profile.Owner,
             Time = (ulong)host.NowMs,
             CreditsMax = WorkCoordinator.FreeSlotsMax,
-            TaskBytesMax = IWorkHost.TaskBytesMax,
+            TaskBytesMax = IWorkService.TaskBytesMax,
             // The rest of a message is for the lease and the hash.
             OutputBytesMax = MessageBytesMax - 1_024,
             PublicKey = host.Signer.PublicKey,

@@ -28,18 +28,18 @@ public sealed class HelpersServer : ServerModule
     {
         services.AddModuleOptions<HelpersOptions>("Helpers");
         services.TryAddSingleton(new Server.Seams.HelpersMarker());
-        services.TryAddSingleton<WorkHost>();
-        services.TryAddSingleton<IWorkHost>(s => s.GetRequiredService<WorkHost>());
+        services.TryAddSingleton<WorkService>();
+        services.TryAddSingleton<IWorkService>(s => s.GetRequiredService<WorkService>());
         services.TryAddSingleton<WorkReporter>();
         services.TryAddSingleton<BlastDemo>();
-        services.AddHostedService(s => s.GetRequiredService<WorkHost>());
+        services.AddHostedService(s => s.GetRequiredService<WorkService>());
     }
 
     /// <inheritdoc/>
     public override void Map(IEndpointRouteBuilder routes)
     {
         var options = routes.ServiceProvider.GetRequiredService<HelpersOptions>();
-        var host = routes.ServiceProvider.GetRequiredService<WorkHost>();
+        var host = routes.ServiceProvider.GetRequiredService<WorkService>();
         var bounds = new SocketBounds(
             options.Enabled ? options.ConnectionsMax : 0,
             options.ConnectionsPerAddressMax,

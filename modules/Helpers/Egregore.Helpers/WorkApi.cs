@@ -71,7 +71,7 @@ internal static class WorkApi
             .MapGet("/demo/blast", (BlastDemo demo) => demo.Scene)
             .WithSummary("The bodies of the demonstration, and the helper that has computed each pile");
         reports
-            .MapGet("/ledger.csv", (WorkHost host) =>
+            .MapGet("/ledger.csv", (WorkService host) =>
                 Results.Text(host.Read((_, _) => host.Credits.ToCsv()), "text/csv")
             )
             .WithSummary("The latest transfers of work credits")
@@ -112,13 +112,13 @@ internal static class WorkApi
         EndpointFilterDelegate next
     ) => WasmtimeEngine.LoadError is { } error ? Problem(error, Status503ServiceUnavailable) : await next(context);
 
-    private static List<WantedHelp> ListWanted(WorkHost host, HelpersOptions options, EgregoreWorlds worlds)
+    private static List<WantedHelp> ListWanted(WorkService host, HelpersOptions options, EgregoreWorlds worlds)
     {
         var publicRooms = worlds.ListRooms().Select(room => room.Room).ToHashSet();
         return options.Enabled ? host.Read((_, _) => host.Demand.List(publicRooms, host.NowMs)) : [];
     }
 
-    private static IResult Download(string name, WorkHost host, HttpContext context)
+    private static IResult Download(string name, WorkService host, HttpContext context)
     {
         var file = KernelHash.TryParse(Path.GetFileNameWithoutExtension(name), out var hash)
             ? host.Library.Find(hash)
@@ -152,7 +152,7 @@ internal static class WorkApi
 
     private static async Task<IResult> UploadAsync(
         HttpContext context,
-        WorkHost host,
+        WorkService host,
         HelpersOptions options,
         string name,
         string @class = "simulated",
@@ -168,8 +168,8 @@ internal static class WorkApi
             return Problem(ClassRule);
         if (price is < 0 or > 1_000_000_000 || fuel is 0 or > 1UL << 40)
             return Problem("price must be 0 to 1000000000 millionths per million fuel, and fuel 1 to 2^40");
-        if (Math.Min(input, output) < 1 || Math.Max(input, output) > IWorkHost.TaskBytesMax)
-            return Problem($"input and output must be 1 to {IWorkHost.TaskBytesMax} bytes");
+        if (Math.Min(input, output) < 1 || Math.Max(input, output) > IWorkService.TaskBytesMax)
+            return Problem($"input and output must be 1 to {IWorkService.TaskBytesMax} bytes");
 
         try
         {
@@ -196,12 +196,12 @@ internal static class WorkApi
         }
     }
 
-    private static IResult Revoke(string hash, WorkHost host) =>
+    private static IResult Revoke(string hash, WorkService host) =>
         KernelHash.TryParse(hash, out var kernel) && host.RevokeKernel(kernel)
             ? TypedResults.NoContent()
             : Problem("there is no such uploaded kernel", Status404NotFound);
 
-    private static async Task<IResult> RunAsync(WorkHost host, TaskSubmitted request, CancellationToken cancel)
+    private static async Task<IResult> RunAsync(WorkService host, TaskSubmitted request, CancellationToken cancel)
     {
         if (!KernelHash.TryParse(request.Kernel, out var kernel))
             return Problem("kernel must be a hash of 64 hexadecimal digits");

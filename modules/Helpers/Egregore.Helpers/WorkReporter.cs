@@ -4,7 +4,7 @@ using Egregore.Tasks.Work;
 namespace Egregore.Helpers;
 
 /// <summary>Makes a <see cref="WorkReport"/>. Thread-safe.</summary>
-internal sealed class WorkReporter(WorkHost host, HelpersOptions options)
+internal sealed class WorkReporter(WorkService host, HelpersOptions options)
 {
     private const int HelpersMax = 200;
 

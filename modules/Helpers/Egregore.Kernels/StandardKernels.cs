@@ -4,7 +4,9 @@ using Egregore.Kernels.Work;
 
 namespace Egregore.Kernels;
 
-/// <summary>The manifests of the standard kernels. Their byte layouts are in <c>modules/Helpers/kernels/NAME/README.md</c>.</summary>
+/// <summary>
+/// The manifests of the standard kernels. Their byte layouts are in <c>modules/Helpers/kernels/NAME/README.md</c>.
+/// </summary>
 public static class StandardKernels
 {
     /// <summary>No task of a standard kernel gets more fuel than this.</summary>

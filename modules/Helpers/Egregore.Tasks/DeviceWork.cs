@@ -9,7 +9,7 @@ namespace Egregore.Tasks;
 /// <summary>
 /// Runs the tasks of a room that a player hosts, one at a time and on the room's thread. Nothing is sent or paid for.
 /// </summary>
-internal sealed class DeviceWork(IServiceProvider services) : IWorkHost
+internal sealed class DeviceWork(IServiceProvider services) : IWorkService
 {
     public const int QueuedMax = 512;
 

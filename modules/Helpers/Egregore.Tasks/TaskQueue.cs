@@ -11,19 +11,19 @@ namespace Egregore.Tasks;
 /// <remarks>For the world's thread only. Call <see cref="Poll"/> from the module's own <c>Poll</c>.</remarks>
 public sealed class TaskQueue : IDisposable
 {
-    private readonly IWorldHost _world;
-    private readonly IWorkHost _host;
+    private readonly IWorldModuleContext _world;
+    private readonly IWorkService _host;
     private readonly Dictionary<long, (TaskRun Run, Action<TaskReport> Handle)> _pending = [];
     private readonly ConcurrentQueue<(long Id, TaskReport Report)> _reports = new();
     private long _lastId;
 
     /// <param name="world">The module's world, which is woken for each result.</param>
     /// <exception cref="EgregoreEnvironmentException">The server has no helpers module.</exception>
-    public TaskQueue(IWorldHost world)
+    public TaskQueue(IWorldModuleContext world)
     {
         _world = world;
         _host =
-            world.Services.GetService(typeof(IWorkHost)) as IWorkHost
+            world.Services.GetService(typeof(IWorkService)) as IWorkService
             ?? throw new EgregoreEnvironmentException($"A module needs tasks, but {TaskRun.NoHost}.");
     }
 
@@ -34,7 +34,8 @@ public sealed class TaskQueue : IDisposable
     public int HelperCount => _host.HelperCount;
 
     /// <summary>Whether a world's server has the helpers module, without which no queue can be created.</summary>
-    public static bool IsAvailable(IWorldHost world) => world.Services.GetService(typeof(IWorkHost)) is not null;
+    public static bool IsAvailable(IWorldModuleContext world) =>
+        world.Services.GetService(typeof(IWorkService)) is not null;
 
     /// <summary>Starts a task.</summary>
     /// <param name="task">Its bytes must not change until it has ended.</param>

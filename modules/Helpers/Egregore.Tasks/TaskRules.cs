@@ -41,8 +41,10 @@ public static class TaskRules
     {
         if (ctx.IsPrediction)
             return;
-        if ((long)task.SharedBytes.Length + task.Input.Length is > IWorkHost.TaskBytesMax and var bytes)
-            throw ctx.Reject($"the task for {done.Reducer} takes {bytes} bytes; the limit is {IWorkHost.TaskBytesMax}");
+        if ((long)task.SharedBytes.Length + task.Input.Length is > IWorkService.TaskBytesMax and var bytes)
+            throw ctx.Reject(
+                $"the task for {done.Reducer} takes {bytes} bytes; the limit is {IWorkService.TaskBytesMax}"
+            );
         var stored = task with { IsSecret = task.IsSecret ?? ctx.HasSeenSecrets };
         EffectDefinition.StartTask(ctx, done.Reducer, done.Arguments, TaskCodec.Write(stored));
     }
@@ -85,7 +87,7 @@ public static class TaskRules
         var done = new TaskCompletionSource<byte[]?>();
         try
         {
-            var host = ctx.Services.GetService(typeof(IWorkHost)) as IWorkHost ?? throw ctx.Fail(TaskRun.NoHost);
+            var host = ctx.Services.GetService(typeof(IWorkService)) as IWorkService ?? throw ctx.Fail(TaskRun.NoHost);
             new TaskRun(host, Report).Start(TaskCodec.ReadTask<TResult>(data), ctx.Sender, ctx.Room);
         }
         // The game's own code supplies the kernel, and may throw anything.

@@ -21,7 +21,7 @@ internal readonly record struct TaskReport(ReadOnlyMemory<byte> Output, string? 
 /// <summary>Submits one typed task, and turns its settlements into reports.</summary>
 /// <param name="host">The coordinator's host.</param>
 /// <param name="report">Called on any thread and under the coordinator's lock, also from within the start.</param>
-internal sealed class TaskRun(IWorkHost host, Action<TaskReport> report)
+internal sealed class TaskRun(IWorkService host, Action<TaskReport> report)
 {
     public const string NoHost = "the server has no helpers module: reference the package Egregore.Helpers";
 

@@ -116,7 +116,7 @@ public sealed class TestHelper : IHelperLink
 /// <c>TestWorldOptions.Services</c>.
 /// </remarks>
 [TestService(TypeName)]
-public sealed class TestHelpers : IWorkHost
+public sealed class TestHelpers : IWorkService
 {
     internal const string TypeName = "Egregore.Tasks.TestHelpers, Egregore.Tasks";
     internal const int FuelPerUs = 2_000;
@@ -140,11 +140,11 @@ public sealed class TestHelpers : IWorkHost
     /// <summary>The number of tasks that the server has run itself, to answer them or to verify a helper.</summary>
     public int ServerRuns { get; private set; }
 
-    long IWorkHost.NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+    long IWorkService.NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    int IWorkHost.HelperCount => Coordinator.HelperCount;
+    int IWorkService.HelperCount => Coordinator.HelperCount;
 
-    long IWorkHost.SendFuel => Coordinator.SendFuel;
+    long IWorkService.SendFuel => Coordinator.SendFuel;
 
     internal WorkCoordinator Coordinator { get; }
 
@@ -164,7 +164,7 @@ public sealed class TestHelpers : IWorkHost
         return _helpers[^1];
     }
 
-    IReadOnlyList<HelperEntry> IWorkHost.FindHelpers(IGameKernel kernel, IEnumerable<PeerId> owners)
+    IReadOnlyList<HelperEntry> IWorkService.FindHelpers(IGameKernel kernel, IEnumerable<PeerId> owners)
     {
         var hash = KernelHash.Read(kernel.Id.Span);
         _gameKernels.TryAdd(hash, kernel);
@@ -172,14 +172,14 @@ public sealed class TestHelpers : IWorkHost
         return Coordinator.FindHelpers(kernel, owners, NowUs);
     }
 
-    KernelHash IWorkHost.Use(Kernel kernel, byte[]? sample)
+    KernelHash IWorkService.Use(Kernel kernel, byte[]? sample)
     {
         if (_kernels.TryAdd(kernel.Manifest.Hash, kernel))
             Coordinator.AddKernel(kernel.Manifest);
         return kernel.Manifest.Hash;
     }
 
-    SubmitResult IWorkHost.Submit(WorkTask task)
+    SubmitResult IWorkService.Submit(WorkTask task)
     {
         if (!_isTicking)
             After(TickUs, Tick);
@@ -187,7 +187,7 @@ public sealed class TestHelpers : IWorkHost
         return Coordinator.Submit(task, NowUs);
     }
 
-    void IWorkHost.Cancel(TaskId task) => Coordinator.Cancel(task, NowUs);
+    void IWorkService.Cancel(TaskId task) => Coordinator.Cancel(task, NowUs);
 
     internal KernelRun Run(KernelHash hash, ReadOnlyMemory<byte> shared, ReadOnlyMemory<byte> input) =>
         _gameKernels.TryGetValue(hash, out var code)

@@ -1,5 +1,6 @@
-// Compiles the standard kernels (AssemblyScript) and meters them: modules/Helpers/kernels/NAME/NAME.ts becomes modules/Helpers/kernels/NAME/NAME.wasm,
-// which every host runs, and kernels.json lists them all. modules/Helpers/kernels/examples is built for the arena.
+// Compiles the standard kernels (AssemblyScript) and meters them: modules/Helpers/kernels/NAME/NAME.ts becomes
+// modules/Helpers/kernels/NAME/NAME.wasm, which every host runs, and kernels.json lists them all.
+// modules/Helpers/kernels/examples is built for the arena.
 //
 //   npm ci && node build.mjs             writes the files; the meter needs the .NET SDK
 //   node build.mjs --compile FOLDER      only compiles, to FOLDER/NAME.wasm; the tests meter these and

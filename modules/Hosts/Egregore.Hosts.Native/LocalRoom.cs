@@ -64,7 +64,7 @@ public sealed class LocalRoom : IAsyncDisposable, IDisposable
         {
             var key = PlayerKey.Load(InFolder(KeyFile));
             var save = SaveOf(options.Room, store, PeerId.FromPublicKey(key.PublicKey.Span));
-            var host = new LocalHost(newGame, name, save, options, key, clock, store);
+            var host = new LocalRoomPlatform(newGame, name, save, options, key, clock, store);
             var joining = new GameClientOptions
             {
                 Name = options.Name,

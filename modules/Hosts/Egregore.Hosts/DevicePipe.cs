@@ -38,7 +38,7 @@ internal sealed class DevicePipe(PeerId player, IPipeListener listener)
     public void Close() => _listener = null;
 
     /// <summary>Hands the waiting messages to the world. Returns false when the pipe has ended.</summary>
-    public bool Deliver(IConnectionHost world)
+    public bool Deliver(IConnectionTransport world)
     {
         _connection ??= new PipeConnection(this, world, player);
         if (_waitingBytes > WaitingBytesMax)
@@ -57,7 +57,7 @@ internal sealed class DevicePipe(PeerId player, IPipeListener listener)
         private readonly DevicePipe _pipe;
         private readonly bool _hasSlot;
 
-        public PipeConnection(DevicePipe pipe, IConnectionHost world, PeerId player)
+        public PipeConnection(DevicePipe pipe, IConnectionTransport world, PeerId player)
             : base(world, player.ToString())
         {
             (_pipe, VerifiedDevice) = (pipe, player);

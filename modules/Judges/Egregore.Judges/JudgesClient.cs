@@ -48,7 +48,7 @@ public sealed class JudgesClient : ClientModule
     /// <summary>The players that this client has removed, in no order.</summary>
     public IReadOnlyCollection<PeerId> Removed => _removedAtMs.Keys;
 
-    private IJudgeHost Mesh => (IJudgeHost)Host;
+    private IJudgeContext Mesh => (IJudgeContext)Context;
 
     /// <inheritdoc/>
     public override void OnViolation(ReadOnlySpan<byte> vote)
@@ -71,10 +71,10 @@ public sealed class JudgesClient : ClientModule
     /// <inheritdoc/>
     public override void Tick()
     {
-        var nowMs = Host.NowMs;
+        var nowMs = Context.NowMs;
         while (_unsentVotes.TryDequeue(out var vote))
         {
-            if (AccusedOf(vote) is { } accused && Host.Publish([(byte)Message.Vote, .. vote]))
+            if (AccusedOf(vote) is { } accused && Context.Publish([(byte)Message.Vote, .. vote]))
                 _self.Vote(accused, nowMs);
         }
 
@@ -111,7 +111,7 @@ public sealed class JudgesClient : ClientModule
     {
         if (!_self.HasVoted(accused, nowMs))
             return false;
-        var own = WeightOf(Host.Self);
+        var own = WeightOf(Context.Self);
         var (count, weight, votedWeight) = (1, own, own);
         foreach (var (peer, witness) in _witnesses)
         {
@@ -124,13 +124,13 @@ public sealed class JudgesClient : ClientModule
         return count >= WitnessesMin && 3 * votedWeight >= 2 * weight;
     }
 
-    private int WeightOf(PeerId player) => Host.Trust?.WeightOf(player) ?? 1;
+    private int WeightOf(PeerId player) => Context.Trust?.WeightOf(player) ?? 1;
 
     private bool ReceiveVote(PeerId from, ReadOnlySpan<byte> vote)
     {
         if (AccusedOf(vote) is not { } accused)
             return false;
-        var nowMs = Host.NowMs;
+        var nowMs = Context.NowMs;
         _witnesses.GetValueOrDefault(from)?.Vote(accused, nowMs);
 
         // The voter still sees the player, and needs the votes of the peers that have removed it.
@@ -146,13 +146,13 @@ public sealed class JudgesClient : ClientModule
     private void Announce(long nowMs)
     {
         _self.AnnouncedMs = nowMs;
-        PeerId[] players = [.. Host.Linked.Union(_removedAtMs.Keys).Take(MonitoredMax)];
+        PeerId[] players = [.. Context.Linked.Union(_removedAtMs.Keys).Take(MonitoredMax)];
         var message = new byte[1 + (players.Length * PeerId.SizeBytes)];
         message[0] = (byte)Message.Monitored;
         for (var i = 0; i < players.Length; i++)
             players[i].Write(message.AsSpan(1 + (i * PeerId.SizeBytes)));
-        foreach (var peer in Host.Linked)
-            Host.Send(peer, message);
+        foreach (var peer in Context.Linked)
+            Context.Send(peer, message);
     }
 
     private bool ReceiveMonitored(PeerId from, ReadOnlySpan<byte> ids)
@@ -166,7 +166,7 @@ public sealed class JudgesClient : ClientModule
             _witnesses[from] = witness = new Witness();
         }
 
-        (witness.Monitored, witness.AnnouncedMs) = (new PeerId[ids.Length / PeerId.SizeBytes], Host.NowMs);
+        (witness.Monitored, witness.AnnouncedMs) = (new PeerId[ids.Length / PeerId.SizeBytes], Context.NowMs);
         for (var i = 0; i < witness.Monitored.Length; i++)
             witness.Monitored[i] = PeerId.Read(ids[(i * PeerId.SizeBytes)..]);
         return true;

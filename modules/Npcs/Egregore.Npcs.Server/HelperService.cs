@@ -11,14 +11,15 @@ internal sealed class HelperService(IServiceProvider services) : IHelperService
 {
     private static readonly bool HasTasks = Type.GetType("Egregore.Tasks.TaskQueue, Egregore.Tasks") is not null;
 
-    public IPathHelpers? OpenPaths(IWorldHost world) => HasTasks ? OpenTasks(world) : null;
+    public IPathHelpers? OpenPaths(IWorldModuleContext world) => HasTasks ? OpenTasks(world) : null;
 
-    public IMindHelpers? OpenMinds(IWorldHost world, IGameKernel kernel) =>
+    public IMindHelpers? OpenMinds(IWorldModuleContext world, IGameKernel kernel) =>
         HasTasks ? MindTasks.Open(world, kernel) : null;
 
     // Compiling it loads Egregore.Tasks, which a game without the package Egregore.Helpers lacks.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static PathTasks? OpenTasks(IWorldHost world) => TaskQueue.IsAvailable(world) ? new(new(world)) : null;
+    private static PathTasks? OpenTasks(IWorldModuleContext world) =>
+        TaskQueue.IsAvailable(world) ? new(new(world)) : null;
 
     private sealed class PathTasks(TaskQueue tasks) : IPathHelpers
     {

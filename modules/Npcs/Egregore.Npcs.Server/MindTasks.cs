@@ -8,7 +8,7 @@ using Egregore.Tasks.Work;
 namespace Egregore.Npcs.Server;
 
 /// <summary>Submits batches of thoughts to the helpers' coordinator.</summary>
-internal sealed class MindTasks(IWorkHost work, IGameKernel kernel, string origin) : IMindHelpers
+internal sealed class MindTasks(IWorkService work, IGameKernel kernel, string origin) : IMindHelpers
 {
     private IReadOnlyList<HelperEntry> _helpers = [];
 
@@ -16,8 +16,10 @@ internal sealed class MindTasks(IWorkHost work, IGameKernel kernel, string origi
 
     // Compiling it loads Egregore.Tasks, which a game without the package Egregore.Helpers lacks.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static IMindHelpers? Open(IWorldHost world, IGameKernel kernel) =>
-        world.Services.GetService(typeof(IWorkHost)) is IWorkHost work ? new MindTasks(work, kernel, world.Name) : null;
+    public static IMindHelpers? Open(IWorldModuleContext world, IGameKernel kernel) =>
+        world.Services.GetService(typeof(IWorkService)) is IWorkService work
+            ? new MindTasks(work, kernel, world.Name)
+            : null;
 
     public int Refresh(IEnumerable<PeerId> devices) => (_helpers = work.FindHelpers(kernel, devices)).Count;
 

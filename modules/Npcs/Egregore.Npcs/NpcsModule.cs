@@ -107,14 +107,14 @@ public sealed partial class NpcsModule : Module
     internal NpcWorld? World { get; set; }
 
     /// <inheritdoc/>
-    public override WorldModule CreateWorld(IWorldHost world) => World = new NpcWorld(this, world);
+    public override WorldModule CreateWorld(IWorldModuleContext world) => World = new NpcWorld(this, world);
 
     /// <inheritdoc/>
     public override bool Controls(ReducerContext ctx, PeerId player) => ctx.IsNpc(player);
 
     /// <inheritdoc/>
     public override ClientModule? CreateClient() =>
-        Kinds.Any(kind => kind.Hosts == NpcHosts.Anyone) ? new PlayerHost() : null;
+        Kinds.Any(kind => kind.Hosts == NpcHosts.Anyone) ? new NpcClientModule() : null;
 
     /// <inheritdoc/>
     public override IGameKernel CreateKernel(Func<ulong, WorldDefinition> define) => new MindKernel(define);

@@ -73,7 +73,7 @@ public sealed partial class PaymentsModule : Module
     public bool SellsPlayTime => Products.Any(product => product.PlayMinutes > 0);
 
     /// <inheritdoc/>
-    public override WorldModule? CreateWorld(IWorldHost world)
+    public override WorldModule? CreateWorld(IWorldModuleContext world)
     {
         if (SellsPlayTime && world.IsHostedByPlayer)
         {

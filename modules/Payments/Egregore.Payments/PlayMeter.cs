@@ -4,7 +4,7 @@ using Egregore.Protocol;
 namespace Egregore.Payments;
 
 /// <summary>Charges a world's connected players for each minute as it begins.</summary>
-internal sealed class PlayMeter(IWorldHost world) : WorldModule
+internal sealed class PlayMeter(IWorldModuleContext world) : WorldModule
 {
     private const int CheckEveryMs = 1_000;
 

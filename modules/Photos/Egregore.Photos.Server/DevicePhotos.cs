@@ -8,11 +8,11 @@ internal sealed class DevicePhotos : IPhotosService, ISceneryService
 {
     private const string Problem = "this needs a server and its helpers, but a player hosts the room";
 
-    WorldModule IPhotosService.Open(IPhotoSource source, IWorldHost world) => new NoPhotos(world);
+    WorldModule IPhotosService.Open(IPhotoSource source, IWorldModuleContext world) => new NoPhotos(world);
 
-    WorldModule ISceneryService.Open(IPhotoSource source, IWorldHost world) => new NoScenery(world);
+    WorldModule ISceneryService.Open(IPhotoSource source, IWorldModuleContext world) => new NoScenery(world);
 
-    private sealed class NoPhotos(IWorldHost world) : WorldModule
+    private sealed class NoPhotos(IWorldModuleContext world) : WorldModule
     {
         public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs)
         {
@@ -28,7 +28,7 @@ internal sealed class DevicePhotos : IPhotosService, ISceneryService
         }
     }
 
-    private sealed class NoScenery(IWorldHost world) : WorldModule
+    private sealed class NoScenery(IWorldModuleContext world) : WorldModule
     {
         public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs)
         {

@@ -18,8 +18,8 @@ internal sealed class Photo
     private const int ReportEveryMs = 250;
     private const int TimeoutMs = 3_600_000;
 
-    private readonly IWorldHost _world;
-    private readonly IWorkHost _work;
+    private readonly IWorldModuleContext _world;
+    private readonly IWorkService _work;
     private readonly RayView[] _views;
     private readonly (TileState State, TaskId Task, long SubmittedMs)[] _tiles;
     private readonly Queue<int> _toSubmit;
@@ -27,7 +27,7 @@ internal sealed class Photo
     private readonly TilePace _pace = new();
     private (long AtMs, int Done, int Helpers) _reported = (0, -1, 0);
 
-    public Photo(uint seed, PhotoScene scene, IWorldHost world, IWorkHost work)
+    public Photo(uint seed, PhotoScene scene, IWorldModuleContext world, IWorkService work)
     {
         (Shared, _world, _work) = ((KernelHash.Of(scene.Shared), scene.Shared), world, work);
         _views = scene.Tiles(seed);
@@ -61,7 +61,7 @@ internal sealed class Photo
 
     private int Done => _tiles.Count(tile => tile.State >= TileState.Provisional);
 
-    public static void Send(IWorldHost world, PeerId player, PhotoState state) =>
+    public static void Send(IWorldModuleContext world, PeerId player, PhotoState state) =>
         world.Send(player, [StateMessage, .. state.ToArray()]);
 
     public RayView ViewOf(int tile) => _views[tile];

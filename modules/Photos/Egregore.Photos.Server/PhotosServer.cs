@@ -11,8 +11,9 @@ public sealed class PhotosServer : ServerModule
     public override void ConfigureServices(IServiceCollection services) =>
         services.AddModuleOptions<PhotoOptions>("Photos").AddSingleton<IPhotosService, Service>();
 
-    private sealed class Service(PhotoOptions options, IWorkHost work) : IPhotosService
+    private sealed class Service(PhotoOptions options, IWorkService work) : IPhotosService
     {
-        public WorldModule Open(IPhotoSource source, IWorldHost world) => new PhotoHost(options, source, work, world);
+        public WorldModule Open(IPhotoSource source, IWorldModuleContext world) =>
+            new PhotoWorldModule(options, source, work, world);
     }
 }

@@ -5,7 +5,7 @@ using Egregore.Tasks;
 namespace Egregore.Photos.Server;
 
 /// <summary>One world's blocks, and their materials in the formats that the kernels expect.</summary>
-internal sealed class SceneryBlocks(IPhotoSource source, IWorldHost world)
+internal sealed class SceneryBlocks(IPhotoSource source, IWorldModuleContext world)
 {
     public const int ChunkSide = 16;
 

@@ -27,5 +27,6 @@ public sealed class SceneryServer : ServerModule
 
 internal sealed class SceneryService(SceneryOptions options) : ISceneryService
 {
-    public WorldModule Open(IPhotoSource source, IWorldHost world) => new SceneryHost(options, source, world);
+    public WorldModule Open(IPhotoSource source, IWorldModuleContext world) =>
+        new SceneryWorldModule(options, source, world);
 }

@@ -12,7 +12,7 @@ namespace Egregore.Photos;
 public sealed class PhotosModule(IPhotoSource source) : Module
 {
     /// <inheritdoc/>
-    public override WorldModule? CreateWorld(IWorldHost world) =>
+    public override WorldModule? CreateWorld(IWorldModuleContext world) =>
         (world.Services.GetService(typeof(IPhotosService)) as IPhotosService)?.Open(source, world);
 }
 
@@ -21,5 +21,5 @@ public sealed class PhotosModule(IPhotoSource source) : Module
 public interface IPhotosService
 {
     /// <summary>Creates a world's part of the module.</summary>
-    WorldModule Open(IPhotoSource source, IWorldHost world);
+    WorldModule Open(IPhotoSource source, IWorldModuleContext world);
 }

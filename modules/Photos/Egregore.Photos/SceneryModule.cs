@@ -13,7 +13,7 @@ namespace Egregore.Photos;
 public sealed class SceneryModule(IPhotoSource source) : Module
 {
     /// <inheritdoc/>
-    public override WorldModule? CreateWorld(IWorldHost world) =>
+    public override WorldModule? CreateWorld(IWorldModuleContext world) =>
         (world.Services.GetService(typeof(ISceneryService)) as ISceneryService)?.Open(source, world);
 }
 
@@ -22,5 +22,5 @@ public sealed class SceneryModule(IPhotoSource source) : Module
 public interface ISceneryService
 {
     /// <summary>Creates a world's part of the module.</summary>
-    WorldModule Open(IPhotoSource source, IWorldHost world);
+    WorldModule Open(IPhotoSource source, IWorldModuleContext world);
 }

@@ -8,18 +8,18 @@ namespace Egregore.Physics.Server;
 /// </summary>
 internal sealed class DevicePhysics : IPhysicsService
 {
-    public WorldModule? Open(PhysicsModule module, IWorldHost world) =>
+    public WorldModule? Open(PhysicsModule module, IWorldModuleContext world) =>
         CascadeTuning.Of(module, world.Transactor) is { } tuning ? new Room(tuning, world) : null;
 
     private sealed class Room : WorldModule, IIslandWork
     {
-        private readonly IWorldHost _world;
+        private readonly IWorldModuleContext _world;
         private readonly BodyWorld _bodies;
 
         // The islands of one frame: the next one starts only when they are complete.
         private readonly List<IslandTask> _waiting = [];
 
-        public Room(CascadeTuning tuning, IWorldHost world)
+        public Room(CascadeTuning tuning, IWorldModuleContext world)
         {
             _world = world;
             _bodies = new BodyWorld(tuning, world.Transactor, this);

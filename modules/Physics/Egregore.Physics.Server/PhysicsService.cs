@@ -10,20 +10,20 @@ namespace Egregore.Physics.Server;
 /// </summary>
 internal sealed class PhysicsService : IPhysicsService
 {
-    private readonly IWorkHost _work;
+    private readonly IWorkService _work;
 
     public PhysicsService(IServiceProvider services)
     {
-        _work = (IWorkHost)services.GetService(typeof(IWorkHost))!;
-        _work.Use(Kernel.Standard(PhysicsTask.KernelName), RapierIslands.Write(PhysicsHost.Sample()));
+        _work = (IWorkService)services.GetService(typeof(IWorkService))!;
+        _work.Use(Kernel.Standard(PhysicsTask.KernelName), RapierIslands.Write(PhysicsWorldModule.Sample()));
     }
 
-    public WorldModule? Open(PhysicsModule module, IWorldHost world)
+    public WorldModule? Open(PhysicsModule module, IWorldModuleContext world)
     {
         var tuning = CascadeTuning.Of(module, world.Transactor);
         var definition = world.Transactor.Definition;
         if (definition.IsRollback || ((IMotion)definition.Motion!).Terrain is Character)
             StandardResidents.Open(PhysicsTask.KernelName).Dispose();
-        return tuning is null ? null : new PhysicsHost(tuning, _work, world);
+        return tuning is null ? null : new PhysicsWorldModule(tuning, _work, world);
     }
 }

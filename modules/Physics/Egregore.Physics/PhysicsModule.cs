@@ -52,7 +52,7 @@ public sealed class PhysicsModule : Module
     public CascadeOptions Options { get; init; } = new();
 
     /// <inheritdoc/>
-    public override WorldModule? CreateWorld(IWorldHost world) =>
+    public override WorldModule? CreateWorld(IWorldModuleContext world) =>
         (world.Services.GetService(typeof(IPhysicsService)) as IPhysicsService)?.Open(this, world);
 }
 
@@ -62,5 +62,5 @@ public sealed class PhysicsModule : Module
 public interface IPhysicsService
 {
     /// <summary>Creates a world's part of the module; null if it needs none.</summary>
-    WorldModule? Open(PhysicsModule module, IWorldHost world);
+    WorldModule? Open(PhysicsModule module, IWorldModuleContext world);
 }

@@ -25,7 +25,7 @@ internal sealed class AntiEntropy(SharedMap map, Func<SharedEntry, bool> merge)
     private long _intervalDueMs;
     private int _quickRounds;
 
-    public void Tick(IClientHost host, long nowMs)
+    public void Tick(IClientModuleContext host, long nowMs)
     {
         if (nowMs < _roundDueMs)
             return;
@@ -55,7 +55,7 @@ internal sealed class AntiEntropy(SharedMap map, Func<SharedEntry, bool> merge)
     }
 
     /// <summary>Handles a linked peer's <see cref="SharedSync"/>. Malformed and excess ones are dropped.</summary>
-    public void Receive(IClientHost host, PeerId from, ReadOnlySpan<byte> message, long nowMs)
+    public void Receive(IClientModuleContext host, PeerId from, ReadOnlySpan<byte> message, long nowMs)
     {
         var link = LinkTo(from);
         if (

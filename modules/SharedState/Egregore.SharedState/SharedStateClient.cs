@@ -65,16 +65,16 @@ public sealed class SharedStateClient : ClientModule
     /// the rate limit is reached, or there is no mesh.
     /// </returns>
     public bool Set(string key, string? value) =>
-        Map.NextWrite(key, value, Host.NowMs) is { } entry
+        Map.NextWrite(key, value, Context.NowMs) is { } entry
         && Publish(new SharedMessage { Entry = entry })
         && Map.Store(entry);
 
     /// <inheritdoc/>
     public override void Tick()
     {
-        _elapsedMs += Math.Clamp(Host.NowMs - _tickedAtMs, 0, ClockSkewMsMax);
-        _tickedAtMs = Host.NowMs;
-        _antiEntropy.Tick(Host, _elapsedMs);
+        _elapsedMs += Math.Clamp(Context.NowMs - _tickedAtMs, 0, ClockSkewMsMax);
+        _tickedAtMs = Context.NowMs;
+        _antiEntropy.Tick(Context, _elapsedMs);
     }
 
     /// <inheritdoc/>
@@ -82,7 +82,7 @@ public sealed class SharedStateClient : ClientModule
     {
         if (isDirect)
         {
-            _antiEntropy.Receive(Host, from, message, _elapsedMs);
+            _antiEntropy.Receive(Context, from, message, _elapsedMs);
             return false;
         }
 
@@ -95,7 +95,7 @@ public sealed class SharedStateClient : ClientModule
                 return true;
             case { Entry: null, Broadcast: var text, Sender: "" } when IsBroadcast(text):
                 BroadcastReceived?.Invoke(from, text);
-                Host.Emit((read with { Sender = from.ToString() }).ToArray());
+                Context.Emit((read with { Sender = from.ToString() }).ToArray());
                 return true;
             default:
                 return false;
@@ -117,15 +117,16 @@ public sealed class SharedStateClient : ClientModule
 
     private static bool IsBroadcast(string text) => text.Length > 0 && SharedMap.Fits(text, BroadcastBytesMax);
 
-    private bool Publish(SharedMessage message) => _published.TryTake(1, _elapsedMs) && Host.Publish(message.ToArray());
+    private bool Publish(SharedMessage message) =>
+        _published.TryTake(1, _elapsedMs) && Context.Publish(message.ToArray());
 
     /// <summary>An entry from the far future would win against all honest writes, so it waits for its time.</summary>
-    private bool Merge(SharedEntry entry) => entry.Time <= Host.NowMs + ClockSkewMsMax && Map.Store(entry);
+    private bool Merge(SharedEntry entry) => entry.Time <= Context.NowMs + ClockSkewMsMax && Map.Store(entry);
 
     private void OnChanged(string key)
     {
         Changed?.Invoke(key);
         var entry = Map.Find(key) ?? new SharedEntry { Key = key, IsRemoved = true };
-        Host.Emit(new SharedMessage { Entry = entry }.ToArray());
+        Context.Emit(new SharedMessage { Entry = entry }.ToArray());
     }
 }

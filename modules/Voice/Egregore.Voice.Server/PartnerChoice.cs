@@ -6,7 +6,7 @@ namespace Egregore.Voice.Server;
 /// Each member chooses its nearest teammates, and two members who choose each other are partners (a mutual
 /// k-nearest-neighbour graph). A choice needs no agreement, so each zone makes those of its own players.
 /// </summary>
-internal sealed class PartnerChoice(double? range, IWorldHost world)
+internal sealed class PartnerChoice(double? range, IWorldModuleContext world)
 {
     public const int PartnersMax = 8;
 

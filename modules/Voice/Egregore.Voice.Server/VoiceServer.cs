@@ -17,5 +17,5 @@ public sealed class VoiceServer : ServerModule
 /// <summary>A player's device creates it too, so it uses nothing of ASP.NET Core.</summary>
 internal sealed class VoiceService : IVoiceService
 {
-    public WorldModule Open(VoiceModule voice, IWorldHost world) => new VoiceHost(voice, world);
+    public WorldModule Open(VoiceModule voice, IWorldModuleContext world) => new VoiceWorldModule(voice, world);
 }

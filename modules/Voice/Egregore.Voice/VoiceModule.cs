@@ -31,7 +31,7 @@ public sealed class VoiceModule : Module
     public Func<PeerId, int?> Team { get; init; } = static _ => 0;
 
     /// <inheritdoc/>
-    public override WorldModule? CreateWorld(IWorldHost world) =>
+    public override WorldModule? CreateWorld(IWorldModuleContext world) =>
         (world.Services.GetService(typeof(IVoiceService)) as IVoiceService)?.Open(this, world);
 }
 
@@ -40,5 +40,5 @@ public sealed class VoiceModule : Module
 public interface IVoiceService
 {
     /// <summary>Creates a world's part of the module.</summary>
-    WorldModule Open(VoiceModule voice, IWorldHost world);
+    WorldModule Open(VoiceModule voice, IWorldModuleContext world);
 }

@@ -34,8 +34,8 @@ internal sealed class Bot : IAsyncDisposable
     private readonly EcdsaP256 _key = EcdsaP256.Create();
     private readonly double _phase = Random.Shared.NextDouble() * Math.Tau;
     private readonly IMotion _motion;
-    private readonly RtcHost _port;
-    private readonly NativeHost _host;
+    private readonly RtcEndpoint _port;
+    private readonly NativePlatform _host;
     private readonly Task _connecting;
     private TopDownInput _input;
     private long _steeredMs;
@@ -46,14 +46,14 @@ internal sealed class Bot : IAsyncDisposable
         WorldDefinition world,
         string room,
         ServerLogin login,
-        RtcHost port,
+        RtcEndpoint port,
         CancellationToken cancel
     )
     {
         Name = name;
         _motion = (IMotion)world.Motion!;
         _port = port;
-        _host = new NativeHost(room, login, _key, new DirectLinks(port, RtcCertificate.Generate(), _ => { }));
+        _host = new NativePlatform(room, login, _key, new DirectLinks(port, RtcCertificate.Generate(), _ => { }));
         var sockets = new Equivocator(_host, _motion.InputSizeBytes, () => IsCheating && Cheat == Cheat.Lie);
         var options = new ClientCoreOptions { Schemas = new GameLayouts(world).Bytes };
         Core = new ClientCore(_key.PublicKey, name, world, options, (ulong)Random.Shared.NextInt64(), sockets, NowMs);

@@ -7,7 +7,7 @@ namespace Tour.Host;
 /// Sits between a client core and its sockets, and sends the server other inputs than the peers get. Both streams are
 /// legal, so the server notices nothing until a witness submits the inputs that the client has signed.
 /// </summary>
-internal sealed class Equivocator(IClientCoreHost host, int inputBytes, Func<bool> isLying) : IClientCoreHost
+internal sealed class Equivocator(IClientPlatform host, int inputBytes, Func<bool> isLying) : IClientPlatform
 {
     // Most inputs begin with a stick or a heading.
     private const int DirectionBytes = 2;

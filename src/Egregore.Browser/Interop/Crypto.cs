@@ -10,16 +10,16 @@ internal static partial class Crypto
     /// <summary>
     /// The public key as an uncompressed point. On an account's additional device, it includes a certificate.
     /// </summary>
-    [JSImport("cryptoPublicKey", BrowserEdge.ImportModule)]
+    [JSImport("cryptoPublicKey", BrowserPlatform.ImportModule)]
     public static partial byte[] PublicKey();
 
     /// <summary>The signature in base64, 64 bytes r||s.</summary>
-    [JSImport("cryptoSign", BrowserEdge.ImportModule)]
+    [JSImport("cryptoSign", BrowserPlatform.ImportModule)]
     public static partial Task<string> SignAsync(byte[] bytes);
 
-    [JSImport("cryptoVerify", BrowserEdge.ImportModule)]
+    [JSImport("cryptoVerify", BrowserPlatform.ImportModule)]
     public static partial Task<bool> VerifyAsync(byte[] publicKey, byte[] signature, byte[] bytes);
 
-    [JSImport("cryptoRandom", BrowserEdge.ImportModule)]
+    [JSImport("cryptoRandom", BrowserPlatform.ImportModule)]
     public static partial byte[] Random(int count);
 }

@@ -8,21 +8,21 @@ namespace Egregore.Browser.Interop;
 internal static partial class Kernels
 {
     /// <summary>Compiles a metered module, and returns its number.</summary>
-    [JSImport("kernelLoad", BrowserEdge.ImportModule)]
+    [JSImport("kernelLoad", BrowserPlatform.ImportModule)]
     public static partial int Load(byte[] kernel);
 
     /// <summary>Returns the kernel's output, or null if it has failed.</summary>
-    [JSImport("kernelRun", BrowserEdge.ImportModule)]
+    [JSImport("kernelRun", BrowserPlatform.ImportModule)]
     public static partial byte[]? Run(int kernel, byte[] input, int fuelMax, int outputBytesMax);
 
     /// <summary>See <see cref="Modules.ResidentKernels.OpenInBrowser"/>.</summary>
     public static Modules.ResidentKernel? OpenResident(string path) =>
         Open(path) is >= 0 and var kernel ? (input, output, fuel) => Call(kernel, input, output, fuel) : null;
 
-    [JSImport("kernelOpen", BrowserEdge.ImportModule)]
+    [JSImport("kernelOpen", BrowserPlatform.ImportModule)]
     private static partial int Open(string path);
 
-    [JSImport("kernelCall", BrowserEdge.ImportModule)]
+    [JSImport("kernelCall", BrowserPlatform.ImportModule)]
     private static partial int Call(
         int kernel,
         [JSMarshalAs<JSType.MemoryView>] Span<byte> input,

@@ -20,7 +20,7 @@ internal static partial class Rtc
     /// Sets the ICE servers for new links, separated by line feeds, and the login for the TURN servers among them. A
     /// STUN port other than 0 adds the host of the WebSocket. Relay-only mode cannot be turned off again.
     /// </summary>
-    [JSImport("rtcConfigure", BrowserEdge.ImportModule)]
+    [JSImport("rtcConfigure", BrowserPlatform.ImportModule)]
     public static partial void Configure(
         string urls,
         string turnUsername,
@@ -32,21 +32,21 @@ internal static partial class Rtc
     /// <summary>
     /// Starts a connection, and returns the link's index; -1 if there are too many links or no WebRTC.
     /// </summary>
-    [JSImport("rtcOffer", BrowserEdge.ImportModule)]
+    [JSImport("rtcOffer", BrowserPlatform.ImportModule)]
     public static partial int Offer(string peer, double connection);
 
     /// <summary>Applies a description or a candidate, and returns the link's index; -1 if it was ignored.</summary>
-    [JSImport("rtcSignal", BrowserEdge.ImportModule)]
+    [JSImport("rtcSignal", BrowserPlatform.ImportModule)]
     public static partial int Signal(string peer, double connection, int type, string data, string mid);
 
     /// <summary>Sends records, each with a link and a channel, as <see cref="RecordWriter"/> packs them.</summary>
-    [JSImport("rtcSend", BrowserEdge.ImportModule)]
+    [JSImport("rtcSend", BrowserPlatform.ImportModule)]
     public static partial void Send([JSMarshalAs<JSType.MemoryView>] Span<byte> packed);
 
-    [JSImport("rtcClose", BrowserEdge.ImportModule)]
+    [JSImport("rtcClose", BrowserPlatform.ImportModule)]
     public static partial void Close(int index);
 
     /// <summary>See <see cref="RecordReader"/>.</summary>
-    [JSImport("rtcDrain", BrowserEdge.ImportModule)]
+    [JSImport("rtcDrain", BrowserPlatform.ImportModule)]
     public static partial int Drain([JSMarshalAs<JSType.MemoryView>] Span<byte> destination);
 }

@@ -8,14 +8,14 @@ namespace Egregore.Browser.Interop;
 internal static partial class Store
 {
     /// <summary>Loads a value for <see cref="Take"/>, and returns its length; -1 if there is none.</summary>
-    [JSImport("storeLoad", BrowserEdge.ImportModule)]
+    [JSImport("storeLoad", BrowserPlatform.ImportModule)]
     public static partial Task<int> LoadAsync(string key);
 
     /// <summary>Returns the loaded value, once.</summary>
-    [JSImport("storeTake", BrowserEdge.ImportModule)]
+    [JSImport("storeTake", BrowserPlatform.ImportModule)]
     public static partial byte[] Take(string key);
 
     /// <summary>Stores a value. Returns false if it lasts only as long as this page.</summary>
-    [JSImport("storeSave", BrowserEdge.ImportModule)]
+    [JSImport("storeSave", BrowserPlatform.ImportModule)]
     public static partial Task<bool> SaveAsync(string key, byte[] bytes);
 }

@@ -10,7 +10,10 @@ namespace Egregore.Cli.Bots;
 /// <summary>How a cheating bot differs from an ordinary client.</summary>
 /// <param name="MotionClock">Maps the host's time to that of its motion.</param>
 /// <param name="WrapHost">Wraps its sockets, given the size of an input in bytes.</param>
-internal sealed record BotModification(Func<long, long> MotionClock, Func<NativeHost, int, IClientCoreHost> WrapHost);
+internal sealed record BotModification(
+    Func<long, long> MotionClock,
+    Func<NativePlatform, int, IClientPlatform> WrapHost
+);
 
 /// <summary>One bot of a <see cref="BotSwarm"/>: an ordinary client core that the game's bot class controls.</summary>
 internal sealed class BotPlayer : IAsyncDisposable
@@ -41,7 +44,7 @@ internal sealed class BotPlayer : IAsyncDisposable
         string name,
         ulong seed,
         EcdsaP256 key,
-        NativeHost host,
+        NativePlatform host,
         long nowMs
     )
     {
@@ -69,7 +72,7 @@ internal sealed class BotPlayer : IAsyncDisposable
         ClientCore.IceServersReceived += host.UseIce;
     }
 
-    public NativeHost Host { get; }
+    public NativePlatform Host { get; }
 
     public ClientCore ClientCore { get; }
 

@@ -67,9 +67,9 @@ internal sealed partial class BotSwarm : IAsyncDisposable
     private readonly string _library;
     private readonly SwarmOptions _options;
     private readonly HttpClient _http;
-    private readonly RtcHost? _rtc;
+    private readonly RtcEndpoint? _rtc;
     private readonly RtcCertificate? _certificate;
-    private readonly List<RtcHost> _ports = [];
+    private readonly List<RtcEndpoint> _ports = [];
     private readonly List<BotPlayer> _bots = [];
     private bool _hasLinkProblem;
     private bool _hasRefusal;
@@ -79,7 +79,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
     {
         if (options.Direct)
         {
-            _rtc = new RtcHost(new RtcHostOptions { IncludeLoopback = url.IsLoopback });
+            _rtc = new RtcEndpoint(new RtcHostOptions { IncludeLoopback = url.IsLoopback });
             _certificate = RtcCertificate.Generate();
         }
 
@@ -157,7 +157,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             name,
             seed,
             key,
-            new NativeHost(definition.Options.Room, new ServerLogin(_http), key, OpenLinks()),
+            new NativePlatform(definition.Options.Room, new ServerLogin(_http), key, OpenLinks()),
             NowMs
         );
     }

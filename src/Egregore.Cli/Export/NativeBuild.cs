@@ -11,7 +11,7 @@ internal static class NativeBuild
     private const string References = "references/";
 
     /// <summary>These lie beside the command line's own assembly.</summary>
-    private static readonly string[] Engine = "Client Effects Game Peer WebRtc Wire World".Split();
+    private static readonly string[] Engine = "Client Client.Core Effects Game Protocol WebRtc World".Split();
 
     /// <summary>Returns the paths of the library, of those that it loads, and of a Windows import library.</summary>
     /// <exception cref="EgregoreEnvironmentException">The SDK is missing, or the build has failed.</exception>
@@ -40,7 +40,7 @@ internal static class NativeBuild
             files[References + name] = File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, name));
         foreach (var assembly in BrowserAssembly.Collect(api.Class.Assembly, static _ => true))
             files[References + assembly.Name] = Publicize(assembly, api);
-        KernelHost.AddTo(files, References, api.Class);
+        ExportedKernels.AddTo(files, References, api.Class);
         return files;
     }
 

@@ -6,10 +6,10 @@ namespace Egregore.Client.Core;
 /// </summary>
 /// <remarks>
 /// <para>
-/// A sample is the server's clock when a message arrived, minus this host's when it left: the one-way delay, plus the
-/// difference of the clocks. So nothing assumes that both directions take equally long. The lead is the slowest recent
-/// sample, plus a small margin. A sample far above the newest ones is a retransmission, and is ignored: covering it
-/// would delay every input to save a few. Prediction runs one frame further ahead, so that a frame precedes each
+/// A sample is the server's clock when a message arrived, minus this platform's when it left: the one-way delay, plus
+/// the difference of the clocks. So nothing assumes that both directions take equally long. The lead is the slowest
+/// recent sample, plus a small margin. A sample far above the newest ones is a retransmission, and is ignored: covering
+/// it would delay every input to save a few. Prediction runs one frame further ahead, so that a frame precedes each
 /// deadline.
 /// </para>
 /// <para>The clock follows by running at 0.98 to 1.1 times its normal speed, as in Unity's Netcode for Entities.</para>
@@ -38,7 +38,7 @@ internal sealed class Lead
     private long _slowestMs;
     private double _settledMs;
 
-    /// <summary>The offset of this clock from the host's clock, in milliseconds.</summary>
+    /// <summary>The offset of this clock from the platform's clock, in milliseconds.</summary>
     public double OffsetMs { get; private set; }
 
     /// <summary>The usual time between two frames.</summary>
@@ -47,7 +47,7 @@ internal sealed class Lead
     /// <summary>How much earlier than necessary an input is sent on the fastest route, in milliseconds.</summary>
     public double MarginMs => OffsetMs - FrameMs - _fastestMs;
 
-    /// <summary>The host's time by which the input for a time of the server has to be sent.</summary>
+    /// <summary>The platform's time by which the input for a time of the server has to be sent.</summary>
     public double DeadlineMs(long serverMs) => serverMs - OffsetMs + FrameMs;
 
     public void AddSample(long arrivedMinusSentMs)
@@ -82,8 +82,8 @@ internal sealed class Lead
 
     /// <summary>Call it once per frame.</summary>
     /// <param name="passedMs">The time since the last frame.</param>
-    /// <param name="serverOffsetMs">The estimate of the server's clock, minus the host's.</param>
-    /// <param name="nowMs">The host's clock.</param>
+    /// <param name="serverOffsetMs">The estimate of the server's clock, minus the platform's.</param>
+    /// <param name="nowMs">The platform's clock.</param>
     public void Advance(double passedMs, long serverOffsetMs, double nowMs)
     {
         var errorMs = Target(serverOffsetMs) - OffsetMs;

@@ -30,7 +30,7 @@ public sealed class ServerClock(ClientCore core, int delayMs)
     public double SmoothTimeMs =>
         _nowMs + (core.Rollback is { Replica.Tick: > 0 } rollback ? rollback.DrawnOffsetMs(_nowMs) : _smoothOffsetMs);
 
-    /// <summary>Call it once per frame, with the host's clock.</summary>
+    /// <summary>Call it once per frame, with the platform's clock.</summary>
     public void Advance(double nowMs)
     {
         var stepMs = _isSet ? SlewRate * Math.Max(0, nowMs - _nowMs) : SlewMsMax;

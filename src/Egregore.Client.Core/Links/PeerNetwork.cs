@@ -9,7 +9,7 @@ namespace Egregore.Client.Core;
 /// The client's links to other players, in a game that uses the mesh. It hosts the <see cref="MeshNode"/>, and carries
 /// out its decisions by <see cref="Signalling"/> and the server's relay.
 /// </summary>
-internal sealed class PeerNetwork : IMeshHost
+internal sealed class PeerNetwork : IMeshPlatform
 {
     /// <summary>The interval between two reports of the links, for the server's console.</summary>
     private const int ReportMs = 30_000;
@@ -22,7 +22,7 @@ internal sealed class PeerNetwork : IMeshHost
 
     private readonly ClientContext _context;
     private readonly ServerSession _server;
-    private readonly HostCrypto _crypto;
+    private readonly PlatformCrypto _crypto;
     private readonly NeighbourTable _neighbours;
     private long _reportedMs;
     private long _reportDueMs;
@@ -30,7 +30,7 @@ internal sealed class PeerNetwork : IMeshHost
     public PeerNetwork(
         ClientContext context,
         ServerSession server,
-        HostCrypto crypto,
+        PlatformCrypto crypto,
         NeighbourTable neighbours,
         string name,
         ulong seed
@@ -61,13 +61,13 @@ internal sealed class PeerNetwork : IMeshHost
     /// <summary>Set once, after the parts that send through this one have been created.</summary>
     public PeerMessages Messages { private get; set; } = null!;
 
-    long IMeshHost.NowMs => _context.NowMs;
+    long IMeshPlatform.NowMs => _context.NowMs;
 
-    long IMeshHost.ServerTimeMs => _server.TimeMs;
+    long IMeshPlatform.ServerTimeMs => _server.TimeMs;
 
-    ushort IMeshHost.ServerRttMs => _server.WireRttMs;
+    ushort IMeshPlatform.ServerRttMs => _server.WireRttMs;
 
-    ReadOnlyMemory<byte> IMeshHost.PublicKey => _context.PublicKey;
+    ReadOnlyMemory<byte> IMeshPlatform.PublicKey => _context.PublicKey;
 
     public bool IsDirect(PeerId peer) => Signalling.IsDirect(peer);
 
@@ -132,18 +132,18 @@ internal sealed class PeerNetwork : IMeshHost
         _server.Send(Kind.MeshReport, new MeshReport { Links = [.. links] }.ToArray());
     }
 
-    void IMeshHost.Send(PeerId peer, ReadOnlySpan<byte> envelope, Reliability reliability)
+    void IMeshPlatform.Send(PeerId peer, ReadOnlySpan<byte> envelope, Reliability reliability)
     {
         var channel = reliability == Reliability.Reliable ? LinkChannel.Reliable : LinkChannel.Motion;
         if (IsDirect(peer))
-            _context.Host.SendLink(peer, channel, envelope);
+            _context.Platform.SendLink(peer, channel, envelope);
         else
             Relay.Send(peer, envelope);
     }
 
-    bool IMeshHost.MayConnect(PeerId peer) => Permissions.Allows(peer);
+    bool IMeshPlatform.MayConnect(PeerId peer) => Permissions.Allows(peer);
 
-    void IMeshHost.Connect(PeerId peer)
+    void IMeshPlatform.Connect(PeerId peer)
     {
         // A well-linked client gets the peer's gossip through others until the direct link is open.
         if (!Mesh.IsWellLinked)
@@ -151,7 +151,7 @@ internal sealed class PeerNetwork : IMeshHost
         Signalling.Dial(peer);
     }
 
-    void IMeshHost.Disconnect(PeerId peer, DisconnectReason reason)
+    void IMeshPlatform.Disconnect(PeerId peer, DisconnectReason reason)
     {
         if (!Signalling.IsMeeting(peer))
             Signalling.HangUp(peer);
@@ -159,22 +159,22 @@ internal sealed class PeerNetwork : IMeshHost
             ForgetUnseen(peer);
     }
 
-    void IMeshHost.Sign(ReadOnlySpan<byte> bytes, Action<ReadOnlyMemory<byte>> then) => _crypto.Sign(bytes, then);
+    void IMeshPlatform.Sign(ReadOnlySpan<byte> bytes, Action<ReadOnlyMemory<byte>> then) => _crypto.Sign(bytes, then);
 
-    void IMeshHost.Verify(
+    void IMeshPlatform.Verify(
         ReadOnlySpan<byte> key,
         ReadOnlySpan<byte> signature,
         ReadOnlySpan<byte> bytes,
         Action<bool> then
     ) => _crypto.Verify(key, signature, bytes, then);
 
-    bool IMeshHost.ReceiveGossip(PeerId origin, GossipTopic topic, ReadOnlySpan<byte> body) =>
+    bool IMeshPlatform.ReceiveGossip(PeerId origin, GossipTopic topic, ReadOnlySpan<byte> body) =>
         !_neighbours.IsRemoved(origin) && Messages.ReceiveGossip(origin, topic, body);
 
-    void IMeshHost.ReceiveDirect(PeerId from, Kind kind, uint sequence, ReadOnlySpan<byte> payload) =>
+    void IMeshPlatform.ReceiveDirect(PeerId from, Kind kind, uint sequence, ReadOnlySpan<byte> payload) =>
         Messages.ReceiveFromLink(from, IsDirect(from), kind, sequence, payload);
 
-    void IMeshHost.ReceiveRouted(PeerId sender, Kind kind, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> signature)
+    void IMeshPlatform.ReceiveRouted(PeerId sender, Kind kind, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> signature)
     {
         if (kind == Kind.Signal)
             Signalling.ReceiveSigned(sender, payload, signature);
@@ -182,7 +182,7 @@ internal sealed class PeerNetwork : IMeshHost
             Messages.ReceiveRouted(sender, payload);
     }
 
-    void IMeshHost.OnMemberJoined(PeerId peer, string name)
+    void IMeshPlatform.OnMemberJoined(PeerId peer, string name)
     {
         // The server's name stands. A link can open without one, and a peer can claim any.
         if (_neighbours.Find(peer) is { IsInSight: false, Name: "" } neighbour)

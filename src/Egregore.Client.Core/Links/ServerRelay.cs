@@ -44,7 +44,7 @@ internal sealed class ServerRelay(
             return;
         // The server relays no inputs, and would count each one against this player.
         if (EnvelopeCodec.TryRead(envelope, out var view) == VerifyError.None && view.Header.Kind <= Kind.Batch)
-            context.Host.SendServer(Readdress(view, view.Sender, peer));
+            context.Platform.SendServer(Readdress(view, view.Sender, peer));
     }
 
     public void Receive(in EnvelopeView view)

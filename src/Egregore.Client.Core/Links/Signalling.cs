@@ -30,7 +30,7 @@ internal sealed class Signalling(
     private const int AttemptsMax = 16;
     private const int IncomingAttemptsMax = 8;
 
-    // An attempt ends after this long, whatever the host reports. People who carry codes take longer.
+    // An attempt ends after this long, whatever the platform reports. People who carry codes take longer.
     private const int AttemptTimeoutMs = 20_000;
     private const int MeetingTimeoutMs = 300_000;
 
@@ -112,7 +112,7 @@ internal sealed class Signalling(
 
         var attempt = _attempts[peer] = new Attempt(_connection++, isOffering: true, byCode, context.NowMs);
         attempt.ViaServer = !mesh.IsWellLinked && !byCode;
-        context.Host.Dial(peer, attempt.Connection);
+        context.Platform.Dial(peer, attempt.Connection);
     }
 
     /// <summary>The mesh must not be called from within its own call to <see cref="Dial"/>.</summary>
@@ -126,7 +126,7 @@ internal sealed class Signalling(
     public void HangUp(PeerId peer)
     {
         if (_attempts.Remove(peer))
-            context.Host.HangUp(peer);
+            context.Platform.HangUp(peer);
     }
 
     /// <summary>Tells a peer that this client accepts no relay from it.</summary>
@@ -167,7 +167,7 @@ internal sealed class Signalling(
         }
 
         _attempts.Remove(peer);
-        context.Host.HangUp(peer);
+        context.Platform.HangUp(peer);
     }
 
     public void OnClosed(PeerId peer, uint connection)
@@ -221,7 +221,7 @@ internal sealed class Signalling(
                 return;
         }
 
-        context.Host.RemoteSignal(from, signal.Connection, signal.Type, signal.Data, signal.Mid);
+        context.Platform.RemoteSignal(from, signal.Connection, signal.Type, signal.Data, signal.Mid);
     }
 
     public byte[] MeetingCode()

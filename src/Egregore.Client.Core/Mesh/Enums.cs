@@ -29,7 +29,9 @@ public enum GossipTopic : byte
     /// <summary>A <see cref="Protocol.ContentShare"/> of a client module.</summary>
     Module = 2,
 
-    /// <summary>The origin's <see cref="Protocol.PeerJoin"/>. The node publishes it when its first link is open.</summary>
+    /// <summary>
+    /// The origin's <see cref="Protocol.PeerJoin"/>. The node publishes it when its first link is open.
+    /// </summary>
     Join = 20,
 }
 

@@ -22,13 +22,13 @@ namespace Egregore.Client.Core.Mesh;
 /// </para>
 /// </remarks>
 /// <param name="self">This peer.</param>
-/// <param name="host">Signs and verifies.</param>
+/// <param name="platform">Signs and verifies.</param>
 /// <param name="links">The open links.</param>
 /// <param name="deliver">Gets each verified message with the link that brought it. Returns whether to forward.</param>
 /// <param name="onForged">Gets the link that has brought a false signature.</param>
 internal sealed class GossipFlood(
     PeerId self,
-    IMeshHost host,
+    IMeshPlatform platform,
     LinkTable links,
     Func<Gossip, PeerLink, bool> deliver,
     Action<PeerLink> onForged
@@ -43,7 +43,7 @@ internal sealed class GossipFlood(
 
     private const int AgeMsMax = ClockSkewMsMax + 30_000;
 
-    // The messages that may wait for the host: this node's own, and those of each link. They expire.
+    // The messages that may wait for the platform: this node's own, and those of each link. They expire.
     private const int WaitingMax = 64;
     private const int WaitingMsMax = 10_000;
 
@@ -82,7 +82,7 @@ internal sealed class GossipFlood(
     {
         if (body.Length > BodyBytesMax || _unsigned.Count >= WaitingMax)
             return false;
-        var time = ((ulong)host.ServerTimeMs << CounterBits) | _counter++;
+        var time = ((ulong)platform.ServerTimeMs << CounterBits) | _counter++;
         var signed = SigningBytes(self, time, (byte)topic, body);
         var gossip = new Gossip
         {
@@ -90,11 +90,11 @@ internal sealed class GossipFlood(
             Origin = self,
             Topic = (byte)topic,
             Body = body.ToArray(),
-            PublicKey = host.PublicKey,
+            PublicKey = platform.PublicKey,
         };
-        var message = new Message(gossip, time, host.NowMs);
+        var message = new Message(gossip, time, platform.NowMs);
         _unsigned.Add(message);
-        host.Sign(signed, signature => OnSigned(message, signature));
+        platform.Sign(signed, signature => OnSigned(message, signature));
         return true;
     }
 
@@ -104,7 +104,7 @@ internal sealed class GossipFlood(
             return ReceiveResult.Malformed;
         if (view.Body.Length > BodyBytesMax)
             return ReceiveResult.TooLarge;
-        var ageMs = host.ServerTimeMs - (long)(envelope.Time >> CounterBits);
+        var ageMs = platform.ServerTimeMs - (long)(envelope.Time >> CounterBits);
         foreach (var (deferred, _) in _deferred)
         {
             if (deferred.Gossip.Id == view.Id && !deferred.Holders.Contains(link))
@@ -139,14 +139,14 @@ internal sealed class GossipFlood(
     /// <summary>Call it once per frame.</summary>
     public void SendDeferred()
     {
-        while (_deferred.TryPeek(out var next) && next.DueMs <= host.NowMs)
+        while (_deferred.TryPeek(out var next) && next.DueMs <= platform.NowMs)
             Forward(_deferred.Dequeue().Message, mayDefer: false);
     }
 
     /// <summary>Call it once a second.</summary>
     public void Expire()
     {
-        var nowMs = host.NowMs;
+        var nowMs = platform.NowMs;
         _unsigned.RemoveAll(message => nowMs - message.AtMs >= WaitingMsMax);
         _unverified.RemoveAll(message => nowMs - message.AtMs >= WaitingMsMax);
         _backlog.RemoveAll(message => nowMs - message.AtMs >= BacklogMs);
@@ -185,10 +185,10 @@ internal sealed class GossipFlood(
         }
 
         Gossip.TryRead(envelope.Payload, out var gossip);
-        var message = new Message(gossip!, envelope.Time, host.NowMs) { Signature = envelope.Signature.ToArray() };
+        var message = new Message(gossip!, envelope.Time, platform.NowMs) { Signature = envelope.Signature.ToArray() };
         message.Holders.Add(link);
         _unverified.Add(message);
-        host.Verify(view.PublicKey, envelope.Signature, signed, isValid => OnVerified(message, isValid));
+        platform.Verify(view.PublicKey, envelope.Signature, signed, isValid => OnVerified(message, isValid));
         return ReceiveResult.Accepted;
     }
 
@@ -214,7 +214,7 @@ internal sealed class GossipFlood(
         var isDense = links.Count > SparseLinksMax;
         Forward(message, mayDefer: isDense);
         if (isDense)
-            _deferred.Enqueue((message, host.NowMs + DeferredMs));
+            _deferred.Enqueue((message, platform.NowMs + DeferredMs));
     }
 
     private void Forward(Message message, bool mayDefer)
@@ -231,8 +231,8 @@ internal sealed class GossipFlood(
             if (mayDefer && isOdd == (self < link.Peer))
                 continue;
             message.Holders.Add(link);
-            var mayUse = link.IsDirect || _relayed.TryTake(1, host.NowMs);
-            if (mayUse && link.ForwardedBytes.TryTake(Math.Max(envelope.Length, ChargedBytesMin), host.NowMs))
+            var mayUse = link.IsDirect || _relayed.TryTake(1, platform.NowMs);
+            if (mayUse && link.ForwardedBytes.TryTake(Math.Max(envelope.Length, ChargedBytesMin), platform.NowMs))
                 links.Send(link, envelope);
         }
     }

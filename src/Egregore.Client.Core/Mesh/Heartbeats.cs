@@ -8,7 +8,12 @@ namespace Egregore.Client.Core.Mesh;
 /// Management of Semantic Overlays, 2005). A neighbour is introduced when it is new or has moved, so a mesh that stands
 /// still sends little but heartbeats.
 /// </remarks>
-internal sealed class Heartbeats(IMeshHost host, LinkTable links, LinkChooser chooser, DeterministicRandom random)
+internal sealed class Heartbeats(
+    IMeshPlatform platform,
+    LinkTable links,
+    LinkChooser chooser,
+    DeterministicRandom random
+)
 {
     private const int IntervalMs = 5_000;
     private const int IntroductionsEach = 3;
@@ -31,7 +36,7 @@ internal sealed class Heartbeats(IMeshHost host, LinkTable links, LinkChooser ch
 
     public void Tick()
     {
-        var nowMs = host.NowMs;
+        var nowMs = platform.NowMs;
         for (var i = 0; i < links.Count; i++)
         {
             var link = links.All[i];
@@ -52,9 +57,9 @@ internal sealed class Heartbeats(IMeshHost host, LinkTable links, LinkChooser ch
 
     private void Request(PeerLink link)
     {
-        link.Heartbeat = (++_lastId, host.NowMs);
+        link.Heartbeat = (++_lastId, platform.NowMs);
         // The jitter keeps links from beating together.
-        link.HeartbeatDueMs = host.NowMs + IntervalMs - random.Next(IntervalMs / 10);
+        link.HeartbeatDueMs = platform.NowMs + IntervalMs - random.Next(IntervalMs / 10);
         Send(link, _lastId, replyTo: 0);
     }
 
@@ -73,7 +78,7 @@ internal sealed class Heartbeats(IMeshHost host, LinkTable links, LinkChooser ch
         if (HeartbeatView.TryRead(payload, out var view) != VerifyError.None)
             return ReceiveResult.Malformed;
         link.Member.MoveTo(new MeshPosition(view.X, view.Y, view.Z));
-        if (host.NowMs >= link.AnnouncementDueMs || link.Member.Position != link.AnnouncedPosition)
+        if (platform.NowMs >= link.AnnouncementDueMs || link.Member.Position != link.AnnouncedPosition)
             Announce(link);
         link.Member.DirectLinks = view.Links;
         (link.IsLongForPeer, link.PeerServerRttMs) = ((view.Flags & LongFlag) != 0, view.ServerRttMs);
@@ -85,7 +90,7 @@ internal sealed class Heartbeats(IMeshHost host, LinkTable links, LinkChooser ch
         else if (view.ReplyTo == link.Heartbeat.Id)
         {
             // Slow frames only add to a sample, so the estimate falls at once and rises slowly.
-            var rttMs = (int)Math.Min(host.NowMs - link.Heartbeat.SentMs, IntervalMs);
+            var rttMs = (int)Math.Min(platform.NowMs - link.Heartbeat.SentMs, IntervalMs);
             link.RttMs = link.RttMs < 0 || rttMs < link.RttMs ? rttMs : link.RttMs + ((rttMs - link.RttMs) / 8);
             link.Heartbeat = default;
         }
@@ -104,7 +109,7 @@ internal sealed class Heartbeats(IMeshHost host, LinkTable links, LinkChooser ch
             Z = chooser.Position.Z,
             Links = (byte)links.DirectCount,
             Flags = link.IsDialledAsLong ? LongFlag : (byte)0,
-            ServerRttMs = host.ServerRttMs,
+            ServerRttMs = platform.ServerRttMs,
         };
         links.Send(link, Kind.Heartbeat, heartbeat.ToArray(), Reliability.Unreliable);
     }
@@ -112,7 +117,7 @@ internal sealed class Heartbeats(IMeshHost host, LinkTable links, LinkChooser ch
     /// <summary>Schedules the introduction of a link's peer to all other neighbours.</summary>
     private void Announce(PeerLink link)
     {
-        (link.AnnouncementDueMs, link.AnnouncedPosition) = (host.NowMs + ReintroduceMs, link.Member.Position);
+        (link.AnnouncementDueMs, link.AnnouncedPosition) = (platform.NowMs + ReintroduceMs, link.Member.Position);
         foreach (var other in links.All)
         {
             if (other != link && !other.PendingIntroductions.Contains(link))

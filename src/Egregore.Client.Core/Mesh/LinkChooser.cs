@@ -12,7 +12,7 @@ namespace Egregore.Client.Core.Mesh;
 /// <param name="self">This peer.</param>
 /// <param name="nearLinksMax">The slots for near links. One is left for peers that dial this node.</param>
 /// <param name="retryMsMax">The longest pause between two dials of one member.</param>
-/// <param name="host">Dials.</param>
+/// <param name="platform">Dials.</param>
 /// <param name="links">The open links.</param>
 /// <param name="members">The candidates.</param>
 /// <param name="random">Draws the long links.</param>
@@ -20,7 +20,7 @@ internal sealed class LinkChooser(
     PeerId self,
     int nearLinksMax,
     int retryMsMax,
-    IMeshHost host,
+    IMeshPlatform platform,
     LinkTable links,
     MemberTable members,
     DeterministicRandom random
@@ -88,7 +88,7 @@ internal sealed class LinkChooser(
     /// <summary>Whether a link to that peer would be kept. Without a free slot, it has to replace one.</summary>
     public bool Accepts(PeerId peer) =>
         members.Find(peer) is { } member
-            ? host.NowMs >= member.BannedUntilMs
+            ? platform.NowMs >= member.BannedUntilMs
                 && (!IsFull || member.Link is not null || FindReplaceable(member) is not null)
             : !IsFull;
 
@@ -121,8 +121,8 @@ internal sealed class LinkChooser(
         EndDial(member);
         var pauseMs = (int)Math.Min((long)RetryMsMin << Math.Min(member.Failures++, 20), retryMsMax);
         var restMs = Math.Clamp(2 * _rest.Ms, RetryMsMin, RestMsMax);
-        _rest = (restMs, host.NowMs + restMs);
-        member.RetryMs = host.NowMs + pauseMs + random.Next((pauseMs / 4) + 1);
+        _rest = (restMs, platform.NowMs + restMs);
+        member.RetryMs = platform.NowMs + pauseMs + random.Next((pauseMs / 4) + 1);
     }
 
     private void DialNearest()
@@ -130,7 +130,7 @@ internal sealed class LinkChooser(
         FindNearest();
         var near = links.Count - links.LongCount + _dials.Count;
         // A newcomer finds its neighbours without a pause.
-        var isSettled = links.DirectCount > nearLinksMax && host.NowMs - links.All[0].OpenedMs >= ReplaceAgeMs;
+        var isSettled = links.DirectCount > nearLinksMax && platform.NowMs - links.All[0].OpenedMs >= ReplaceAgeMs;
         foreach (var member in _nearest)
         {
             // A relayed link has its slot already, and only needs an upgrade.
@@ -141,8 +141,8 @@ internal sealed class LinkChooser(
             }
 
             var hasSlot = near < NearLinksWanted || FindReplaceable(member) is not null;
-            if (hasSlot && (!isSettled || host.NowMs >= _nearDueMs) && TryDial(member, asLong: false))
-                (near, _nearDueMs) = (near + 1, host.NowMs + NearDialIntervalMs);
+            if (hasSlot && (!isSettled || platform.NowMs >= _nearDueMs) && TryDial(member, asLong: false))
+                (near, _nearDueMs) = (near + 1, platform.NowMs + NearDialIntervalMs);
         }
     }
 
@@ -177,7 +177,7 @@ internal sealed class LinkChooser(
         PeerLink? farthest = null;
         foreach (var link in links.All)
         {
-            if (link.IsLong || host.NowMs - link.OpenedMs < ReplaceAgeMs)
+            if (link.IsLong || platform.NowMs - link.OpenedMs < ReplaceAgeMs)
                 continue;
             if (farthest is null || link.Member.DistanceTo(Position) > farthest.Member.DistanceTo(Position))
                 farthest = link;
@@ -187,14 +187,14 @@ internal sealed class LinkChooser(
     }
 
     private bool MayDial(Member member) =>
-        host.NowMs >= Math.Max(member.RetryMs, member.BannedUntilMs) && host.MayConnect(member.Id);
+        platform.NowMs >= Math.Max(member.RetryMs, member.BannedUntilMs) && platform.MayConnect(member.Id);
 
     private bool TryDial(Member member, bool asLong)
     {
         var isLinkedOrDialling = member.Link is { IsDirect: true } || member.Dial != DialState.None;
         if (isLinkedOrDialling || _dials.Count >= DialsMax || !MayDial(member))
             return false;
-        if (member.Link is null && IsLarge && links.DirectCount >= WellLinkedMin && host.NowMs < _rest.UntilMs)
+        if (member.Link is null && IsLarge && links.DirectCount >= WellLinkedMin && platform.NowMs < _rest.UntilMs)
             return false;
         member.IsDialledAsLong = asLong;
         _dials.Add(member);
@@ -202,14 +202,14 @@ internal sealed class LinkChooser(
         if (asLong || (IsLarge && links.Count == 0) || MeshNode.OffersFirst(self, member.Id))
             Dial(member);
         else
-            (member.Dial, member.DialDueMs) = (DialState.Waiting, host.NowMs + WaitForPeerMs);
+            (member.Dial, member.DialDueMs) = (DialState.Waiting, platform.NowMs + WaitForPeerMs);
         return true;
     }
 
     private void Dial(Member member)
     {
-        (member.Dial, member.DialDueMs) = (DialState.Dialing, host.NowMs + ConnectTimeoutMs);
-        host.Connect(member.Id);
+        (member.Dial, member.DialDueMs) = (DialState.Dialing, platform.NowMs + ConnectTimeoutMs);
+        platform.Connect(member.Id);
     }
 
     private void AdvanceDials()
@@ -217,7 +217,7 @@ internal sealed class LinkChooser(
         for (var i = _dials.Count - 1; i >= 0; i--)
         {
             var member = _dials[i];
-            if (host.NowMs < member.DialDueMs)
+            if (platform.NowMs < member.DialDueMs)
                 continue;
             if (member.Dial == DialState.Waiting)
             {
@@ -226,7 +226,7 @@ internal sealed class LinkChooser(
             }
 
             FailDial(member);
-            host.Disconnect(member.Id, DisconnectReason.ConnectTimeout);
+            platform.Disconnect(member.Id, DisconnectReason.ConnectTimeout);
         }
     }
 }

@@ -4,7 +4,7 @@ using Egregore.Protocol;
 namespace Egregore.Client.Core.Mesh;
 
 /// <summary>A node's open links. It encodes and sends the node's envelopes.</summary>
-internal sealed class LinkTable(IMeshHost host, MeshStats stats)
+internal sealed class LinkTable(IMeshPlatform platform, MeshStats stats)
 {
     public const int EnvelopeBytesMax = 32 * 1024;
 
@@ -46,7 +46,7 @@ internal sealed class LinkTable(IMeshHost host, MeshStats stats)
     {
         link.TrafficBytes += envelope.Length;
         stats.BytesOut += envelope.Length;
-        host.Send(link.Peer, envelope, reliability);
+        platform.Send(link.Peer, envelope, reliability);
     }
 
     private int CountOf(Func<PeerLink, bool> isCounted)

@@ -9,7 +9,7 @@ internal enum DialState : byte
     /// <summary>This node wants a link, and waits for the peer, which has the lower id, to dial.</summary>
     Waiting,
 
-    /// <summary>The host dials.</summary>
+    /// <summary>The platform dials.</summary>
     Dialing,
 }
 

@@ -3,7 +3,7 @@ using Egregore.Protocol;
 namespace Egregore.Client.Core.Mesh;
 
 /// <summary>The members that a node knows, at most <see cref="MeshNode.MembersMax"/>.</summary>
-internal sealed class MemberTable(IMeshHost host)
+internal sealed class MemberTable(IMeshPlatform platform)
 {
     public const int NameLengthMax = 64;
 
@@ -26,10 +26,10 @@ internal sealed class MemberTable(IMeshHost host)
             if (All.Count >= MeshNode.MembersMax)
                 ForgetOldest();
             All.Add(_byId[id] = member = new Member(id, name));
-            host.OnMemberJoined(id, name);
+            platform.OnMemberJoined(id, name);
         }
 
-        member.LastSeenMs = host.NowMs;
+        member.LastSeenMs = platform.NowMs;
         if (name.Length > 0)
             member.Name = name;
         return member;
@@ -43,7 +43,7 @@ internal sealed class MemberTable(IMeshHost host)
 
     public void ForgetSilent()
     {
-        var nowMs = host.NowMs;
+        var nowMs = platform.NowMs;
         for (var i = All.Count - 1; i >= 0; i--)
         {
             var member = All[i];

@@ -4,7 +4,7 @@ namespace Egregore.Client.Core.Mesh;
 
 /// <summary>
 /// One peer's part of the mesh. It opens and closes links, checks what they bring, and dispatches it to gossip, the
-/// router or the host. It does no I/O. See docs/concepts/mesh.md.
+/// router or the platform. It does no I/O. See docs/concepts/mesh.md.
 /// </summary>
 /// <remarks>Use it on one thread. Nothing that a peer sends makes it throw.</remarks>
 public sealed class MeshNode
@@ -30,7 +30,7 @@ public sealed class MeshNode
 
     private readonly PeerId _self;
     private readonly string _name;
-    private readonly IMeshHost _host;
+    private readonly IMeshPlatform _platform;
     private readonly LinkTable _links;
     private readonly MemberTable _members;
     private readonly LinkChooser _chooser;
@@ -40,26 +40,26 @@ public sealed class MeshNode
     private long _maintenanceDueMs;
     private bool _hasAnnouncedJoin;
 
-    /// <param name="host">Supplies the peer's key, the time and the links.</param>
+    /// <param name="platform">Supplies the peer's key, the time and the links.</param>
     /// <param name="name">The peer's name, of at most 64 characters.</param>
     /// <param name="seed">Seeds every random choice. Use a new one each time that the peer starts.</param>
     /// <param name="nearLinksMax">The slots for near links.</param>
     /// <param name="retryMsMax">The longest pause between two dials of one member.</param>
     /// <exception cref="ArgumentException">The name is too long.</exception>
-    public MeshNode(IMeshHost host, string name, ulong seed, int nearLinksMax, int retryMsMax)
+    public MeshNode(IMeshPlatform platform, string name, ulong seed, int nearLinksMax, int retryMsMax)
     {
         if (name.Length > MemberTable.NameLengthMax)
             throw new ArgumentException($"A name has at most {MemberTable.NameLengthMax} characters.", nameof(name));
-        (_self, _name, _host) = (PeerId.FromPublicKey(host.PublicKey.Span), name, host);
+        (_self, _name, _platform) = (PeerId.FromPublicKey(platform.PublicKey.Span), name, platform);
         var random = new DeterministicRandom(seed);
-        _links = new LinkTable(host, Stats);
-        _members = new MemberTable(host);
-        _chooser = new LinkChooser(_self, nearLinksMax, retryMsMax, host, _links, _members, random);
-        _heartbeats = new Heartbeats(host, _links, _chooser, random);
-        _gossip = new GossipFlood(_self, host, _links, DeliverGossip, link => Count(link, ReceiveResult.Forged));
+        _links = new LinkTable(platform, Stats);
+        _members = new MemberTable(platform);
+        _chooser = new LinkChooser(_self, nearLinksMax, retryMsMax, platform, _links, _members, random);
+        _heartbeats = new Heartbeats(platform, _links, _chooser, random);
+        _gossip = new GossipFlood(_self, platform, _links, DeliverGossip, link => Count(link, ReceiveResult.Forged));
         // Forwarders may still remember the sequences of this peer's last run.
-        _router = new Router(_self, (uint)random.Next(1 << 30), host, _links, _members);
-        _maintenanceDueMs = host.NowMs + 1 + random.Next(200);
+        _router = new Router(_self, (uint)random.Next(1 << 30), platform, _links, _members);
+        _maintenanceDueMs = platform.NowMs + 1 + random.Next(200);
     }
 
     /// <summary>Counters.</summary>
@@ -106,7 +106,7 @@ public sealed class MeshNode
     public bool IsLinked(PeerId peer, LinkKind? kind = null) =>
         _links.Find(peer) is { } link && (kind is null || (kind == LinkKind.Direct ? link.IsDirect : link.HasRelay));
 
-    /// <summary>Whether a link to that peer would be kept. The host asks before it answers an offer.</summary>
+    /// <summary>Whether a link to that peer would be kept. The platform asks before it answers an offer.</summary>
     public bool AcceptsLink(PeerId peer) => peer != _self && !peer.IsNone && _chooser.Accepts(peer);
 
     /// <summary>Runs the timers. Call it once per frame.</summary>
@@ -114,13 +114,13 @@ public sealed class MeshNode
     {
         _gossip.SendDeferred();
         _heartbeats.Tick();
-        if (_host.NowMs < _maintenanceDueMs)
+        if (_platform.NowMs < _maintenanceDueMs)
             return;
-        _maintenanceDueMs = _host.NowMs + MaintenanceMs;
+        _maintenanceDueMs = _platform.NowMs + MaintenanceMs;
         for (var i = _links.Count - 1; i >= 0; i--)
         {
             var link = _links.All[i];
-            if (_host.NowMs - link.LastReceivedMs > LinkTimeoutMs)
+            if (_platform.NowMs - link.LastReceivedMs > LinkTimeoutMs)
                 Close(link, DisconnectReason.Timeout);
             else if (!link.IsDirect && link.Member.Dial == DialState.None && NeedsNoRelay(link.Member))
                 Close(link, DisconnectReason.Replaced);
@@ -147,7 +147,7 @@ public sealed class MeshNode
 
     /// <summary>A link has opened, dialled by either side. A direct link upgrades a relay.</summary>
     /// <returns>
-    /// False if there is no slot, the peer is banned, or neither end needs the relay. The host then closes it.
+    /// False if there is no slot, the peer is banned, or neither end needs the relay. The platform then closes it.
     /// </returns>
     public bool LinkOpened(PeerId peer, LinkKind kind)
     {
@@ -160,7 +160,7 @@ public sealed class MeshNode
                 return false;
             if (_chooser.IsFull)
                 Close(_chooser.FindReplaceable(member)!, DisconnectReason.Replaced);
-            link = member.Link = new PeerLink(member, _host.NowMs);
+            link = member.Link = new PeerLink(member, _platform.NowMs);
             link.IsDialledAsLong = member.Dial != DialState.None && member.IsDialledAsLong;
             _links.All.Add(link);
         }
@@ -224,7 +224,7 @@ public sealed class MeshNode
     /// <returns>False if it is longer than <see cref="GossipBytesMax"/>, or 64 wait for their signature.</returns>
     public bool Publish(GossipTopic topic, ReadOnlySpan<byte> body) => _gossip.Publish(topic, body);
 
-    /// <summary>Sends inputs or a module's message to the host of a linked peer. It does not allocate.</summary>
+    /// <summary>Sends inputs or a module's message to the platform of a linked peer. It does not allocate.</summary>
     /// <returns>False if the peer is not linked, the payload is too long, or the kind is not for hosts.</returns>
     public bool Send(PeerId peer, Kind kind, uint sequence, ReadOnlySpan<byte> payload, Reliability reliability)
     {
@@ -248,7 +248,7 @@ public sealed class MeshNode
             return ReceiveResult.UnknownLink;
         }
 
-        var nowMs = _host.NowMs;
+        var nowMs = _platform.NowMs;
         link.TrafficBytes += raw.Length;
         if (!link.Bytes.TryTake(raw.Length, nowMs) || !link.Messages.TryTake(1, nowMs))
             return Count(link, ReceiveResult.RateLimited);
@@ -285,7 +285,7 @@ public sealed class MeshNode
             return ReceiveResult.Ignored;
         if (IsForHost(kind))
         {
-            _host.ReceiveDirect(link.Peer, kind, envelope.Header.Sequence, envelope.Payload);
+            _platform.ReceiveDirect(link.Peer, kind, envelope.Header.Sequence, envelope.Payload);
             return ReceiveResult.Accepted;
         }
 
@@ -307,7 +307,7 @@ public sealed class MeshNode
             return ReceiveResult.TooLarge;
         if (join.Peer == _self || join.Peer.IsNone)
             return ReceiveResult.Ignored;
-        if (!link.Introductions.TryTake(1, _host.NowMs))
+        if (!link.Introductions.TryTake(1, _platform.NowMs))
             return ReceiveResult.RateLimited;
         // A linked peer speaks for itself.
         if (join.Peer == link.Peer || !IsLinked(join.Peer))
@@ -334,7 +334,7 @@ public sealed class MeshNode
     {
         var topic = (GossipTopic)gossip.Topic;
         var body = gossip.Body.Span;
-        if (!_host.ReceiveGossip(gossip.Origin, topic, body))
+        if (!_platform.ReceiveGossip(gossip.Origin, topic, body))
             return false;
         _router.Learn(gossip.Origin, from.Peer);
         if (topic == GossipTopic.Join)
@@ -349,10 +349,10 @@ public sealed class MeshNode
         const int BodyBytesMax = 512;
         if (body.Length > BodyBytesMax || PeerJoinView.TryRead(body, out var join) != default || join.Peer != origin)
             return false;
-        if (!IsLinked(origin) && from.Introductions.TryTake(1, _host.NowMs))
+        if (!IsLinked(origin) && from.Introductions.TryTake(1, _platform.NowMs))
             AddKnownPeer(origin, join.Name, new MeshPosition(join.X, join.Y, join.Z));
         // Origins are free, so the link pays.
-        return from.ForwardedJoins.TryTake(1, _host.NowMs);
+        return from.ForwardedJoins.TryTake(1, _platform.NowMs);
     }
 
     /// <summary>Counts a result, and bans a peer that has sent too many invalid envelopes.</summary>
@@ -361,9 +361,9 @@ public sealed class MeshNode
         Stats.Count(result);
         // Excess is cheap to drop, and an honest burst must not cost the link.
         var isInvalid = result is >= ReceiveResult.Malformed and not ReceiveResult.RateLimited;
-        if (isInvalid && link.Penalize(_host.NowMs) && link.Member.Link == link)
+        if (isInvalid && link.Penalize(_platform.NowMs) && link.Member.Link == link)
         {
-            link.Member.BannedUntilMs = _host.NowMs + BanMs;
+            link.Member.BannedUntilMs = _platform.NowMs + BanMs;
             Close(link, DisconnectReason.Misbehaving);
         }
 
@@ -375,7 +375,7 @@ public sealed class MeshNode
     private void Close(PeerLink link, DisconnectReason reason)
     {
         Forget(link);
-        _host.Disconnect(link.Peer, reason);
+        _platform.Disconnect(link.Peer, reason);
     }
 
     private void Forget(PeerLink link)

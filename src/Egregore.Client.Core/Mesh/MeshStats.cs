@@ -8,7 +8,7 @@ public sealed class MeshStats
     /// <summary>The bytes sent over all links.</summary>
     public long BytesOut { get; internal set; }
 
-    /// <summary>The gossip messages that the host has accepted, other than joins.</summary>
+    /// <summary>The gossip messages that the platform has accepted, other than joins.</summary>
     public long GossipDelivered { get; internal set; }
 
     /// <summary>The number of envelopes that were received with a result.</summary>

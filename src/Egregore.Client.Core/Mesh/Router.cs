@@ -9,7 +9,13 @@ namespace Egregore.Client.Core.Mesh;
 /// target, and the links nearest to it. Forwarders lower the TTL, and never read the payload. Each copy is charged
 /// to the link that has brought the message. Only direct links forward: the server would name the forwarder as sender.
 /// </remarks>
-internal sealed class Router(PeerId self, uint firstSequence, IMeshHost host, LinkTable links, MemberTable members)
+internal sealed class Router(
+    PeerId self,
+    uint firstSequence,
+    IMeshPlatform platform,
+    LinkTable links,
+    MemberTable members
+)
 {
     /// <summary>The hops of a signal. Only so many hops of any message may be guesses, or it would flood.</summary>
     private const int NearHopsMax = 3;
@@ -67,14 +73,14 @@ internal sealed class Router(PeerId self, uint firstSequence, IMeshHost host, Li
         // Only the first hop can check the sender: it is the link's own peer.
         if (hops == 0 && sender != from.Peer)
             return ReceiveResult.Forged;
-        if (!from.Routed.TryTake(1, host.NowMs))
+        if (!from.Routed.TryTake(1, platform.NowMs))
             return ReceiveResult.RateLimited;
         if (Array.IndexOf(_seen, (sender, sequence)) >= 0)
             return ReceiveResult.Ignored;
         (_seen[_nextSeen], _nextSeen) = ((sender, sequence), (_nextSeen + 1) % _seen.Length);
         if (envelope.Target == self)
         {
-            host.ReceiveRouted(sender, kind, envelope.Payload, envelope.Signature);
+            platform.ReceiveRouted(sender, kind, envelope.Payload, envelope.Signature);
             return ReceiveResult.Accepted;
         }
 
@@ -96,7 +102,7 @@ internal sealed class Router(PeerId self, uint firstSequence, IMeshHost host, Li
             _chosen.Add(straight);
         else
             ChooseDetours(target, kind, from, mayGuess);
-        if (from?.RoutedBytes.TryTake(_chosen.Count * envelope.Length, host.NowMs) == false)
+        if (from?.RoutedBytes.TryTake(_chosen.Count * envelope.Length, platform.NowMs) == false)
             return ReceiveResult.RateLimited;
         foreach (var link in _chosen)
             links.Send(link, envelope);

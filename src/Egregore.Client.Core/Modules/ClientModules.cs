@@ -20,7 +20,7 @@ public sealed class ClientModules
     private readonly RequestPacer _pacer;
     private readonly PeerNetwork? _network;
     private readonly NeighbourTable _neighbours;
-    private readonly List<ModuleHost> _hosts = [];
+    private readonly List<ClientModuleContext> _hosts = [];
     private TrustSnapshot? _trust;
     private TokenBucket _failures = new(1, 10, 0);
 
@@ -43,10 +43,10 @@ public sealed class ClientModules
     /// </summary>
     public event Action<string, ReadOnlyMemory<byte>>? MessageReceived;
 
-    /// <summary>Raised with a module's name when it calls <see cref="IClientHost.Emit"/>.</summary>
+    /// <summary>Raised with a module's name when it calls <see cref="IClientModuleContext.Emit"/>.</summary>
     public event Action<string, ReadOnlyMemory<byte>>? Emitted;
 
-    /// <summary>Raised with a module's name when it calls <see cref="IClientHost.Save"/>.</summary>
+    /// <summary>Raised with a module's name when it calls <see cref="IClientModuleContext.Save"/>.</summary>
     public event Action<string, ReadOnlyMemory<byte>>? Saved;
 
     /// <summary>
@@ -56,7 +56,7 @@ public sealed class ClientModules
     public event Action<string, Exception>? Failed;
 
     /// <summary>The names of the modules whose client parts run, in the order in which they were added.</summary>
-    public string[] Names => [.. _hosts.ConvertAll(static host => host.Name)];
+    public string[] Names => [.. _hosts.ConvertAll(static platform => platform.Name)];
 
     internal TrustSnapshot? Trust => _trust;
 
@@ -80,9 +80,9 @@ public sealed class ClientModules
     /// <summary>Starts one client part under its module's name.</summary>
     public void Add(string name, ClientModule module)
     {
-        var host = new ModuleHost(_context, _server, _network, _neighbours, this, name, module);
-        _hosts.Add(host);
-        module.Start(host);
+        var platform = new ClientModuleContext(_context, _server, _network, _neighbours, this, name, module);
+        _hosts.Add(platform);
+        module.Start(platform);
         RequestTrust();
     }
 
@@ -99,7 +99,9 @@ public sealed class ClientModules
     public void Restore(string name, ReadOnlySpan<byte> state, long nowMs) =>
         Enter(name, nowMs).Guard(0, state, static (module, _, state) => module.Restore(state));
 
-    /// <summary>Sends a message to a module's part on the server, as <see cref="IClientHost.SendToServer"/>.</summary>
+    /// <summary>
+    /// Sends a message to a module's part on the server, as <see cref="IClientModuleContext.SendToServer"/>.
+    /// </summary>
     /// <returns>False if there is no session, the message is too long, or the rate limit is reached.</returns>
     public bool SendToServer(string name, ReadOnlySpan<byte> message, long nowMs)
     {
@@ -118,14 +120,14 @@ public sealed class ClientModules
         if (_context.NowMs / TickMs == _tick)
             return;
         _tick = _context.NowMs / TickMs;
-        foreach (var host in _hosts)
-            host.Guard(0, [], static (module, _, _) => module.Tick());
+        foreach (var platform in _hosts)
+            platform.Guard(0, [], static (module, _, _) => module.Tick());
     }
 
     internal void OnViolation(ReadOnlySpan<byte> vote)
     {
-        foreach (var host in _hosts)
-            host.Guard(0, vote, static (module, _, vote) => module.OnViolation(vote));
+        foreach (var platform in _hosts)
+            platform.Guard(0, vote, static (module, _, vote) => module.OnViolation(vote));
     }
 
     internal void ReceiveFromServer(in ModuleMessageView message)
@@ -179,18 +181,18 @@ public sealed class ClientModules
             Failed?.Invoke(name, exception);
     }
 
-    private ModuleHost? Find(ReadOnlySpan<byte> nameUtf8)
+    private ClientModuleContext? Find(ReadOnlySpan<byte> nameUtf8)
     {
-        foreach (var host in _hosts)
+        foreach (var platform in _hosts)
         {
-            if (nameUtf8.SequenceEqual(host.NameUtf8))
-                return host;
+            if (nameUtf8.SequenceEqual(platform.NameUtf8))
+                return platform;
         }
 
         return null;
     }
 
-    private ModuleHost Enter(string name, long nowMs)
+    private ClientModuleContext Enter(string name, long nowMs)
     {
         _context.NowMs = nowMs;
         return Find(Encoding.UTF8.GetBytes(name))

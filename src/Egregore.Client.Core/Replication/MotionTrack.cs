@@ -136,8 +136,8 @@ public sealed class MotionTrack : LinkedSeat
     }
 
     /// <summary>Where to draw the neighbour.</summary>
-    /// <param name="nowMs">The host's clock.</param>
-    /// <param name="offsetMs">The server time to show, minus the host's.</param>
+    /// <param name="nowMs">The platform's clock.</param>
+    /// <param name="offsetMs">The server time to show, minus the platform's.</param>
     /// <param name="state">
     /// The state to draw, with interpolated <c>[Smooth]</c> fields; valid until the next call.
     /// </param>

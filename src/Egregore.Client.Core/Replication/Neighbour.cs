@@ -51,7 +51,7 @@ public sealed class Neighbour
     /// <summary>How often its direct stream has contradicted the server, or run too fast.</summary>
     public long Contradictions { get; internal set; }
 
-    /// <summary>When its stream was last forged or too fast, on the host's clock; null if it never was.</summary>
+    /// <summary>When its stream was last forged or too fast, on the platform's clock; null if it never was.</summary>
     public long? CheatedAtMs { get; internal set; }
 
     /// <summary>
@@ -60,7 +60,7 @@ public sealed class Neighbour
     /// </summary>
     public bool IsInSight { get; internal set; }
 
-    /// <summary>When the last update about it arrived, on the host's clock.</summary>
+    /// <summary>When the last update about it arrived, on the platform's clock.</summary>
     public long HeardAtMs { get; internal set; }
 
     /// <summary>The state in the server's newest snapshot of it.</summary>

@@ -34,7 +34,7 @@ public sealed class OwnMotion
     private AvatarMarks? _teleports;
     private long _catchUpUntilTick;
 
-    // Until this time of the host, a change of input still reaches the server before the newest tick.
+    // Until this time of the platform, a change of input still reaches the server before the newest tick.
     private double _deadlineMs;
     private double _advancedMs;
     private double _trackOffsetMs;
@@ -96,7 +96,7 @@ public sealed class OwnMotion
     /// Records what the player holds down between two frames, so that a short press is not lost. A change is sent at
     /// once if it is still in time for the newest tick, which is then predicted again.
     /// </summary>
-    /// <param name="nowMs">The host's clock.</param>
+    /// <param name="nowMs">The platform's clock.</param>
     /// <param name="input">Has <see cref="World.IMotionRules.InputSizeBytes"/> bytes.</param>
     public void Sample(long nowMs, ReadOnlySpan<byte> input)
     {
@@ -115,7 +115,7 @@ public sealed class OwnMotion
     }
 
     /// <summary>Predicts the ticks that are due, and sends their inputs.</summary>
-    /// <param name="nowMs">The host's clock, with fractions where it has them.</param>
+    /// <param name="nowMs">The platform's clock, with fractions where it has them.</param>
     /// <param name="input">What the player holds down, as for <see cref="Sample"/>.</param>
     public void Advance(double nowMs, ReadOnlySpan<byte> input)
     {

@@ -84,7 +84,7 @@ public sealed class RollbackClient
 
     private double TickMs => 1_000.0 / _context.Motion.TickRateHz;
 
-    /// <summary>The server time to draw, minus the host's: between the two newest ticks.</summary>
+    /// <summary>The server time to draw, minus the platform's: between the two newest ticks.</summary>
     internal double DrawnOffsetMs(double nowMs) =>
         Math.Min(_prediction.Lead.OffsetMs - InputDelayMs - TickMs, (Replica.Tick * TickMs) - nowMs);
 

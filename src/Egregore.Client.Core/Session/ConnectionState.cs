@@ -14,7 +14,7 @@ public enum ConnectionState : byte
 
     /// <summary>
     /// The server has refused the player, or the session continues elsewhere; see
-    /// <see cref="ClientCore.ServerRefusal"/>. The host reconnects only at the user's request.
+    /// <see cref="ClientCore.ServerRefusal"/>. The platform reconnects only at the user's request.
     /// </summary>
     Refused = 3,
 }

@@ -5,8 +5,8 @@ using Egregore.World.Replication;
 namespace Egregore.Client.Core;
 
 /// <summary>
-/// The unreliable data channel to the server, for inputs, snapshots and rows. To the host, it is a direct link to the
-/// peer without an id. The session works without it: any failure closes it, and a later offer tries again.
+/// The unreliable data channel to the server, for inputs, snapshots and rows. To the platform, it is a direct link to
+/// the peer without an id. The session works without it: any failure closes it, and a later offer tries again.
 /// </summary>
 internal sealed class DatagramLink(ClientContext context, ServerSession server)
 {
@@ -51,7 +51,7 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
     public void Restart(Welcome? welcome)
     {
         if (_state >= State.Dialing)
-            context.Host.HangUp(default);
+            context.Platform.HangUp(default);
         _state = welcome is { TakesDatagrams: true } ? State.Waiting : State.Unavailable;
         (_dueMs, _retryMs, _applied, _needsAck) = (0, RetryMsMin, default, false);
         (_rows, _ackedRows) = (default, 0);
@@ -70,7 +70,7 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
         else if (_state == State.Waiting && context.NowMs >= _dueMs)
         {
             (_state, _dueMs) = (State.Dialing, context.NowMs + ConnectMsMax);
-            context.Host.Dial(default, ++_attempt);
+            context.Platform.Dial(default, ++_attempt);
         }
         else if (_state is State.Dialing or State.Offered && context.NowMs >= _dueMs)
         {
@@ -78,7 +78,7 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
         }
         else if (IsOpen && _needsAck && context.NowMs - _ackedMs >= ProtocolLimits.SnapshotAckMs)
         {
-            context.Host.SendLink(default, LinkChannel.Motion, WriteAck(_batch));
+            context.Platform.SendLink(default, LinkChannel.Motion, WriteAck(_batch));
         }
     }
 
@@ -94,7 +94,7 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
     public void OnSignal(Signal signal)
     {
         if (signal is { Type: SignalType.Answer } && signal.Connection == _attempt && _state == State.Offered)
-            context.Host.RemoteSignal(default, _attempt, signal.Type, signal.Data, signal.Mid);
+            context.Platform.RemoteSignal(default, _attempt, signal.Type, signal.Data, signal.Mid);
         else
             OnClosed(signal.Connection);
     }
@@ -115,7 +115,7 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
     /// <summary>Falls back to the WebSocket.</summary>
     public void Close()
     {
-        context.Host.HangUp(default);
+        context.Platform.HangUp(default);
         if (_state != State.Dialing)
             SendSignal(SignalType.Bye, "");
         var pauseMs = IsOpen && context.NowMs >= _dueMs ? RetryMsMin : _retryMs;
@@ -137,7 +137,7 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
         _needsAck |= context.Cache.Delta > 0;
         _rows = _rows.With(datagram);
         if (IsOpen && _rows.Newest - _ackedRows >= AckEveryDatagrams)
-            context.Host.SendLink(default, LinkChannel.Motion, WriteAck(_batch));
+            context.Platform.SendLink(default, LinkChannel.Motion, WriteAck(_batch));
     }
 
     /// <summary>Sends a message, with the acknowledgement of snapshots. Returns false if it is too long.</summary>
@@ -156,7 +156,7 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
             length = EnvelopeCodec.Write(context.Scratch, Kind.Batch, 0, batch.Written);
         }
 
-        context.Host.SendLink(default, LinkChannel.Motion, context.Scratch.AsSpan(0, length));
+        context.Platform.SendLink(default, LinkChannel.Motion, context.Scratch.AsSpan(0, length));
         return true;
     }
 

@@ -8,7 +8,9 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
 {
     private const int PingIntervalMs = 5_000;
 
-    /// <summary>After this much silence, the host reconnects. TCP may take 6.2 s to get over a stall of 5 s.</summary>
+    /// <summary>
+    /// After this much silence, the platform reconnects. TCP may take 6.2 s to get over a stall of 5 s.
+    /// </summary>
     private const int SilenceMsMax = 6_500;
 
     private const int OutageMs = 2_000;
@@ -75,7 +77,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
 
     public ulong Seed { get; private set; }
 
-    /// <summary>The server's clock minus the host's, in milliseconds.</summary>
+    /// <summary>The server's clock minus the platform's, in milliseconds.</summary>
     public long OffsetMs { get; private set; }
 
     /// <summary>The estimate of the server's clock.</summary>
@@ -301,7 +303,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     public void Send(Kind kind, uint sequence, ReadOnlySpan<byte> payload, PeerId target = default)
     {
         var length = EnvelopeCodec.Write(context.Scratch, kind, sequence, payload, target: target);
-        context.Host.SendServer(context.Scratch.AsSpan(0, length));
+        context.Platform.SendServer(context.Scratch.AsSpan(0, length));
     }
 
     /// <summary>

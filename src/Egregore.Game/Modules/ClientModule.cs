@@ -8,21 +8,22 @@ namespace Egregore.Modules;
 /// </summary>
 /// <remarks>
 /// All members are called on the client's thread, and spans are valid until the method returns. Use
-/// <see cref="Host"/> for time, randomness, the network and storage. An exception from <see cref="Start"/> or
+/// <see cref="Context"/> for time, randomness, the network and storage. An exception from <see cref="Start"/> or
 /// <see cref="HandleRequest"/> goes to the caller. Any other is reported in the browser's console or by
 /// <c>GameClient.ModuleFailed</c>, and the client keeps running; a message that caused it is not forwarded. In a
 /// <c>TestWorld</c>, it fails the test.
 /// </remarks>
 public abstract class ClientModule
 {
-    private IClientHost? _host;
+    private IClientModuleContext? _context;
 
     /// <summary>The client that runs this module.</summary>
     /// <exception cref="InvalidOperationException"><see cref="Start"/> has not been called.</exception>
-    protected IClientHost Host => _host ?? throw new InvalidOperationException("The client module has not started.");
+    protected IClientModuleContext Context =>
+        _context ?? throw new InvalidOperationException("The client module has not started.");
 
     /// <summary>Called once, before any other member. An override must call the base method.</summary>
-    public virtual void Start(IClientHost host) => _host = host;
+    public virtual void Start(IClientModuleContext context) => _context = context;
 
     /// <summary>Called at least ten times a second.</summary>
     public virtual void Tick() { }
@@ -33,11 +34,13 @@ public abstract class ClientModule
     /// <summary>Handles a message from this module on another client.</summary>
     /// <param name="from">The authenticated sender.</param>
     /// <param name="message">Untrusted bytes: any player can modify its client.</param>
-    /// <param name="isDirect">True for <see cref="IClientHost.Send"/>, false for a message to all players.</param>
+    /// <param name="isDirect">
+    /// True for <see cref="IClientModuleContext.Send"/>, false for a message to all players.
+    /// </param>
     /// <returns>Whether to forward a message to all players. Default false.</returns>
     public virtual bool Receive(PeerId from, ReadOnlySpan<byte> message, bool isDirect) => false;
 
-    /// <summary>Handles a message that other peers have forwarded (<see cref="IClientHost.Route"/>).</summary>
+    /// <summary>Handles a message that other peers have forwarded (<see cref="IClientModuleContext.Route"/>).</summary>
     /// <param name="from">The claimed sender, which is not authenticated.</param>
     /// <param name="message">Untrusted bytes.</param>
     public virtual void ReceiveRouted(PeerId from, ReadOnlySpan<byte> message) { }
@@ -46,8 +49,8 @@ public abstract class ClientModule
     public virtual byte[] HandleRequest(ReadOnlySpan<byte> request) => [];
 
     /// <summary>
-    /// Called soon after <see cref="Start"/> with the state of the last <see cref="IClientHost.Save"/>, if there is
-    /// one. The state may be damaged, or from another version.
+    /// Called soon after <see cref="Start"/> with the state of the last <see cref="IClientModuleContext.Save"/>, if
+    /// there is one. The state may be damaged, or from another version.
     /// </summary>
     public virtual void Restore(ReadOnlySpan<byte> state) { }
 

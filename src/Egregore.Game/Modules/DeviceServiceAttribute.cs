@@ -4,7 +4,7 @@ namespace Egregore.Modules;
 
 /// <summary>
 /// Names the class that provides a service in a room that a player hosts, where no <c>ServerModule</c> runs. Put it on
-/// the type that a module requests from <see cref="IWorldHost.Services"/>.
+/// the type that a module requests from <see cref="IWorldModuleContext.Services"/>.
 /// </summary>
 /// <remarks>
 /// The host creates one instance, at the first request. The class needs one public constructor, with no parameter or

@@ -5,7 +5,7 @@ namespace Egregore.Modules;
 
 /// <summary>
 /// A player without a connection, whose inputs and calls come from a <see cref="WorldModule"/>. The server steps it and
-/// shows it to others like any player, but it takes no seat. Create one with <see cref="IWorldHost.AddBot"/>.
+/// shows it to others like any player, but it takes no seat. Create one with <see cref="IWorldModuleContext.AddBot"/>.
 /// </summary>
 public interface IBot
 {

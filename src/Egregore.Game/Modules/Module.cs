@@ -34,7 +34,7 @@ public abstract class Module : GameSystem
     public virtual bool NeedsMesh => false;
 
     /// <summary>
-    /// The maximum number of bots that it adds to one world with <see cref="IWorldHost.AddBot"/>. Default 0.
+    /// The maximum number of bots that it adds to one world with <see cref="IWorldModuleContext.AddBot"/>. Default 0.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public virtual int BotsMax => 0;
@@ -45,7 +45,7 @@ public abstract class Module : GameSystem
     /// <summary>Creates the part that runs on the server, each time a world opens. Default: there is none.</summary>
     /// <param name="world">The world. It stays valid until <see cref="WorldModule.Stop"/>.</param>
     /// <remarks>If it throws, the server does not start, or the room refuses players.</remarks>
-    public virtual WorldModule? CreateWorld(IWorldHost world) => null;
+    public virtual WorldModule? CreateWorld(IWorldModuleContext world) => null;
 
     /// <summary>Creates the part that <c>egregore lend</c> runs for a server. Default: there is none.</summary>
     /// <param name="define">Returns the game's definition for a world's seed.</param>

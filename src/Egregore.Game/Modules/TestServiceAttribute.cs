@@ -2,7 +2,7 @@ namespace Egregore.Modules;
 
 /// <summary>
 /// Names the class that provides a service in a <c>TestWorld</c>, where no <c>ServerModule</c> runs. Put it on the type
-/// that a module requests from <see cref="IWorldHost.Services"/>.
+/// that a module requests from <see cref="IWorldModuleContext.Services"/>.
 /// </summary>
 /// <remarks>
 /// Each <c>TestWorld</c> creates one instance, at the first request, and keeps it when its server restarts. The class

@@ -17,7 +17,7 @@ public abstract class WorldModule
     public virtual bool IsIdle => true;
 
     /// <summary>
-    /// Handles results from other threads. Called before each tick, and after <see cref="IWorldHost.Wake"/>.
+    /// Handles results from other threads. Called before each tick, and after <see cref="IWorldModuleContext.Wake"/>.
     /// </summary>
     public virtual void Poll(long nowMs) { }
 
@@ -36,7 +36,9 @@ public abstract class WorldModule
     /// <param name="nowMs">The current time.</param>
     public virtual void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs) { }
 
-    /// <summary>Handles a message of <see cref="IWorldHost.SendToZones"/>. Its zone may run another version.</summary>
+    /// <summary>
+    /// Handles a message of <see cref="IWorldModuleContext.SendToZones"/>. Its zone may run another version.
+    /// </summary>
     /// <param name="message">Valid until the method returns.</param>
     /// <param name="nowMs">The current time.</param>
     public virtual void ReceiveFromZone(ReadOnlySpan<byte> message, long nowMs) { }

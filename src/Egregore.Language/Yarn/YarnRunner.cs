@@ -36,7 +36,7 @@ public sealed record YarnTurn(
 /// expressions, detours nest at most 16 deep, and a string has at most 1,000 characters. The runner never waits: it
 /// reports the pauses of <c>&lt;&lt;wait&gt;&gt;</c> with the lines, and cuts them off at 30 seconds for one call.
 /// </remarks>
-public sealed class YarnRunner(YarnProgram program, IYarnHost host)
+public sealed class YarnRunner(YarnProgram program, IYarnContext host)
 {
     private const int StepsMax = 10_000;
     private const int OperationsMax = 100_000;

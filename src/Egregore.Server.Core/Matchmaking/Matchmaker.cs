@@ -16,7 +16,7 @@ namespace Egregore.Server.Core.Matchmaking;
 /// the common pools at a limited rate. The others are isolated in pools of that address, and so are their matches.
 /// Rated searches wait instead, because an address could use up its rate on purpose, to meet its own keys.
 /// </remarks>
-internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, IMatchHost host)
+internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, IMatchmakerContext host)
 {
     /// <summary>The maximum number of concurrent searches. Each holds a connection.</summary>
     public const int SearchesMax = 20_000;

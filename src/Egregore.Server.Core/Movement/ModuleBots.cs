@@ -22,7 +22,7 @@ internal sealed class ModuleBots(
 {
     private int _count;
 
-    /// <inheritdoc cref="IWorldHost.AddBot"/>
+    /// <inheritdoc cref="IWorldModuleContext.AddBot"/>
     public IBot Add(PeerId id, string name, Position? at, ReadOnlySpan<byte> state)
     {
         if (_count == countMax || seating.AddBot(id, name, at, state) is not { } seat)

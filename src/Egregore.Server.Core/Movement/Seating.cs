@@ -141,7 +141,7 @@ internal sealed class Seating(
     }
 
     /// <summary>Puts a bot into the world; null if that is full.</summary>
-    /// <inheritdoc cref="Modules.IWorldHost.AddBot" path="/param"/>
+    /// <inheritdoc cref="Modules.IWorldModuleContext.AddBot" path="/param"/>
     public BotSeat? AddBot(PeerId id, string name, Position? at, ReadOnlySpan<byte> state)
     {
         StartBot(id, at, rollback?.TakeRecoveredBot(id)?.State ?? state);

@@ -88,7 +88,7 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     /// <summary>Its further seats, by number. Only the world's loop writes them.</summary>
     public SeatConnection?[] Seats { get; } = new SeatConnection?[ProtocolLimits.SeatsMax];
 
-    /// <summary>For an <see cref="IConnectionHost"/> whose clients are not players.</summary>
+    /// <summary>For an <see cref="IConnectionTransport"/> whose clients are not players.</summary>
     public object? HostState { get; set; }
 
     public ReadState ReadState { get; } = new();

@@ -11,7 +11,7 @@ namespace Egregore.Server.Core.Routing;
 /// another one later.
 /// </summary>
 /// <remarks>Any thread may open and close it. Snapshots and rows belong to the world's loop.</remarks>
-internal abstract class DatagramPath(Connection connection, IConnectionHost host) : IRowChannel
+internal abstract class DatagramPath(Connection connection, IConnectionTransport host) : IRowChannel
 {
     /// <summary>IPv4 20, UDP 8, DTLS 37, SCTP 12 and its DATA chunk 16.</summary>
     public const int HeaderBytes = 93;

@@ -3,7 +3,7 @@ using Egregore.Protocol;
 namespace Egregore.Server.Core.Routing;
 
 /// <summary>A connection whose transport takes whole messages, for a host with a single thread.</summary>
-internal abstract class MemoryConnection(IConnectionHost host, string address)
+internal abstract class MemoryConnection(IConnectionTransport host, string address)
     : Connection(address, host.Limits, host.NowMs)
 {
     protected const int MaskBytes = 4;
@@ -28,7 +28,7 @@ internal abstract class MemoryConnection(IConnectionHost host, string address)
     /// <summary>The status with which the server has closed it; null if it has not.</summary>
     public CloseStatus? Status { get; private set; }
 
-    protected IConnectionHost Host { get; } = host;
+    protected IConnectionTransport Host { get; } = host;
 
     /// <summary>Breaks the connection. The send queue is lost, and both ends are notified.</summary>
     public void Break()

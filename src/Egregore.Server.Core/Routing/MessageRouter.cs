@@ -20,7 +20,7 @@ internal sealed partial class MessageRouter(
     ZoneGhosts? ghosts,
     LinkControl links,
     WorldLog log
-) : IConnectionHost
+) : IConnectionTransport
 {
     private const int RefusalIntervalMs = 100;
 

@@ -43,7 +43,7 @@ internal static class WorldStorage
             ?? services.GetRequiredService<IJournalStore>();
         var log = services.GetRequiredService<ILoggerFactory>().CreateLogger("Egregore.Server");
         // Before the main world adopts the new schema: after a refusal, the previous version must still start.
-        var shared = services.GetRequiredService<SharedHost>();
+        var shared = services.GetRequiredService<SharedTablesService>();
         // A takeover has checked already.
         if (services.GetService<INodes>() is null && services.GetService<Succession>()?.Predecessors is null or [])
         {

@@ -17,7 +17,7 @@ public sealed partial class HostedWorlds
     private readonly MainWorld _main;
     private readonly GameRooms _rooms;
     private readonly RoomWaker _waker;
-    private readonly SharedHost _shared;
+    private readonly SharedTablesService _shared;
     private readonly GameFiles _files;
     private readonly NodeDrain _drain;
     private readonly ServerOptions _options;
@@ -31,7 +31,7 @@ public sealed partial class HostedWorlds
         MainWorld main,
         GameRooms rooms,
         RoomWaker waker,
-        SharedHost shared,
+        SharedTablesService shared,
         GameFiles files,
         NodeDrain drain,
         ServerOptions options,

@@ -5,8 +5,12 @@ using Egregore.Server.Takeovers;
 namespace Egregore.Server.Nodes;
 
 /// <summary>After a takeover, adopts the rooms that the earlier servers release, until they have exited.</summary>
-internal sealed class PredecessorWatch(Succession succession, GameRooms rooms, SharedHost shared, NodeDrain drain)
-    : BackgroundService
+internal sealed class PredecessorWatch(
+    Succession succession,
+    GameRooms rooms,
+    SharedTablesService shared,
+    NodeDrain drain
+) : BackgroundService
 {
     private const int PollMs = 500;
 

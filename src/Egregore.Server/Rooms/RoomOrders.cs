@@ -16,7 +16,7 @@ internal sealed partial class RoomOrders(
     Succession? succession = null,
     INodes? nodes = null,
     SharedRooms? shared = null
-) : IMatchHost, IDisposable
+) : IMatchmakerContext, IDisposable
 {
     /// <summary>A round can form thousands of matches, and each opens a journal.</summary>
     private const int PlacementsAtOnceMax = 8;
@@ -54,11 +54,11 @@ internal sealed partial class RoomOrders(
 
     public void Dispose() => _placements.Dispose();
 
-    void IMatchHost.After(int delayMs, Action action) => Watch(AfterAsync(delayMs, action));
+    void IMatchmakerContext.After(int delayMs, Action action) => Watch(AfterAsync(delayMs, action));
 
-    void IMatchHost.ListVacancies(Action<IReadOnlyList<MatchVacancy>> done) => Watch(ListAsync(done));
+    void IMatchmakerContext.ListVacancies(Action<IReadOnlyList<MatchVacancy>> done) => Watch(ListAsync(done));
 
-    void IMatchHost.Place(string? room, string[] addresses, RoomOrder order, Action<string, RoomAnswer> done) =>
+    void IMatchmakerContext.Place(string? room, string[] addresses, RoomOrder order, Action<string, RoomAnswer> done) =>
         Watch(PlaceAsync(room, addresses, order, done));
 
     private static RoomAnswer Failure(string reason) => new() { Code = (int)RefusalCode.Overloaded, Text = reason };

@@ -18,7 +18,7 @@ internal sealed partial class RoomWaker(
     Game game,
     ServerOptions options,
     AuthorityServices services,
-    SharedHost shared,
+    SharedTablesService shared,
     ILoggerFactory logs,
     NodeDrain drain,
     INodes? nodes = null

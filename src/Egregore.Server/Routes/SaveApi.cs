@@ -63,7 +63,7 @@ internal static class SaveApi
             .RequireApiKey(ApiRoles.Host);
     }
 
-    private static async Task<IResult> ListAsync(HttpContext context, PlayerLogins logins, SharedHost shared)
+    private static async Task<IResult> ListAsync(HttpContext context, PlayerLogins logins, SharedTablesService shared)
     {
         var (player, _, refusal) = await logins.RedeemAsync(context.Request.Headers[TicketHeader]);
         return refusal
@@ -79,7 +79,7 @@ internal static class SaveApi
         HttpContext context,
         Game game,
         PlayerLogins logins,
-        SharedHost shared,
+        SharedTablesService shared,
         SaveFormat format
     )
     {
@@ -98,7 +98,7 @@ internal static class SaveApi
         HttpContext context,
         Game game,
         PlayerLogins logins,
-        SharedHost shared,
+        SharedTablesService shared,
         SaveFormat format,
         RoomSaves rooms
     )
@@ -113,7 +113,7 @@ internal static class SaveApi
         return TypedResults.Ok(new LoadedRoom(room));
     }
 
-    private static SaveFile SlotOf(PeerId player, int slot, SharedHost shared) =>
+    private static SaveFile SlotOf(PeerId player, int slot, SharedTablesService shared) =>
         SaveImage.SlotsOf(player, shared.Data).FirstOrDefault(save => save.Slot == slot)
         ?? throw new InvalidDataException($"Save slot {slot} is empty.");
 

@@ -18,7 +18,7 @@ internal sealed class TakeoverApi(
     HostedWorlds worlds,
     GameRooms rooms,
     WorldCalls calls,
-    SharedHost shared,
+    SharedTablesService shared,
     NodeAgent agent,
     NodeDrain drain,
     IReputationLog reputation

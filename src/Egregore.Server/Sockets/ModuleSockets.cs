@@ -53,7 +53,7 @@ public static class ModuleSockets
         CancellationTokenRegistration OnStopping
     );
 
-    private sealed class Host : IConnectionHost
+    private sealed class Host : IConnectionTransport
     {
         private const double SocketsAtFullRate = 16;
 

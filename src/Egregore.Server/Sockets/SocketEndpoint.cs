@@ -41,12 +41,12 @@ internal sealed class SocketEndpoint(
         && IsKey(request.Headers.SecWebSocketKey);
 
     /// <summary>Handles one request for a host's sockets.</summary>
-    public Task HandleAsync(HttpContext context, IConnectionHost host) => HandleAsync(context, host.Slots, host);
+    public Task HandleAsync(HttpContext context, IConnectionTransport host) => HandleAsync(context, host.Slots, host);
 
     /// <summary>Answers a request that is not a handshake with the reason why a handshake would be refused.</summary>
     public Task ExplainAsync(HttpContext context, AddressSlots slots) => HandleAsync(context, slots, host: null);
 
-    private async Task HandleAsync(HttpContext context, AddressSlots slots, IConnectionHost? host)
+    private async Task HandleAsync(HttpContext context, AddressSlots slots, IConnectionTransport? host)
     {
         if (origins.Refusal(context.Request) is { } refusal)
         {
@@ -106,7 +106,12 @@ internal sealed class SocketEndpoint(
         }
     }
 
-    private async Task RunAsync(HttpContext context, IHttpUpgradeFeature upgrade, string address, IConnectionHost host)
+    private async Task RunAsync(
+        HttpContext context,
+        IHttpUpgradeFeature upgrade,
+        string address,
+        IConnectionTransport host
+    )
     {
         var response = context.Response.Headers;
         response.Connection = "Upgrade";

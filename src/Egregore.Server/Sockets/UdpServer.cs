@@ -35,7 +35,7 @@ internal sealed partial class UdpServer : IDisposable
     private readonly NameCache _names;
     private readonly AddressRate _failureLines;
     private RtcCertificate? _certificate;
-    private RtcHost? _host;
+    private RtcEndpoint? _host;
     private bool _hasTried;
     private int _hasWarned;
 
@@ -67,7 +67,7 @@ internal sealed partial class UdpServer : IDisposable
     }
 
     /// <summary>Tells a player's new connection what it can use the port for.</summary>
-    public void Attach(Connection connection, IConnectionHost host, HttpContext context)
+    public void Attach(Connection connection, IConnectionTransport host, HttpContext context)
     {
         var isRemote = IsRemote(context);
         if (_options.Udp && isRemote && (_announcesStun || _hasTicks))
@@ -156,7 +156,7 @@ internal sealed partial class UdpServer : IDisposable
         _certificate ??= _hasTicks ? RtcCertificate.Generate() : null;
         try
         {
-            _host = new RtcHost(
+            _host = new RtcEndpoint(
                 new RtcHostOptions
                 {
                     Port = port,
@@ -229,7 +229,7 @@ internal sealed partial class UdpServer : IDisposable
     [LoggerMessage(Level = LogLevel.Error, Message = "an exception occurred while handling a datagram")]
     private static partial void LogFault(ILogger log, Exception exception);
 
-    private sealed class Path(UdpServer server, string name, Connection connection, IConnectionHost host)
+    private sealed class Path(UdpServer server, string name, Connection connection, IConnectionTransport host)
         : DatagramPath(connection, host)
     {
         private readonly Connection _connection = connection;

@@ -29,9 +29,9 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
     private readonly IConnectionLifetimeFeature _lifetime;
     private readonly ILogger _log;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly IConnectionHost _host;
+    private readonly IConnectionTransport _host;
     private readonly AuthorityOptions _options;
-    private readonly Outbox _outbox;
+    private readonly SendQueue _outbox;
     private readonly Lock _closeLock = new();
     private byte[]? _held;
     private int _heldBytes;
@@ -45,7 +45,7 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
         PollConnection? poll,
         IConnectionLifetimeFeature lifetime,
         string address,
-        IConnectionHost host,
+        IConnectionTransport host,
         ILogger log
     )
         : base(address, host.Limits, host.NowMs)
@@ -57,7 +57,7 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
         _options = host.Limits;
         _log = log;
         NetworkHash = AddressPrefix.SiteOf(address).GetHashCode();
-        _outbox = new Outbox(poll?.Socket, transport.Output, _options.SendQueueBytesMax);
+        _outbox = new SendQueue(poll?.Socket, transport.Output, _options.SendQueueBytesMax);
     }
 
     public int NetworkHash { get; }

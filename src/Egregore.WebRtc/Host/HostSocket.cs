@@ -34,7 +34,7 @@ internal sealed class HostSocket : IIceLink, IDisposable
     /// <param name="epoll">Reads the socket; null for a thread of its own.</param>
     /// <param name="owner">Gets all datagrams, if the socket is not shared.</param>
     /// <exception cref="SocketException">The address cannot be bound.</exception>
-    public HostSocket(RtcHost host, IPEndPoint endPoint, EpollReceiver? epoll, IHostClient? owner)
+    public HostSocket(RtcEndpoint host, IPEndPoint endPoint, EpollReceiver? epoll, IHostClient? owner)
     {
         (Host, Owner, _epoll) = (host, owner, epoll);
         Socket = new Socket(endPoint.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
@@ -60,7 +60,7 @@ internal sealed class HostSocket : IIceLink, IDisposable
         Local = TransportAddress.From(endPoint.Address, ((IPEndPoint)Socket.LocalEndPoint!).Port);
     }
 
-    public RtcHost Host { get; }
+    public RtcEndpoint Host { get; }
 
     public IHostClient? Owner { get; }
 

@@ -33,7 +33,7 @@ internal sealed class PeerTransport : IHostClient, IIceOutput, IDtlsOwner
     private DtlsSession? _dtls;
     private int _depth;
 
-    public PeerTransport(RtcPeerConnection connection, RtcHost host, RtcConfiguration configuration)
+    public PeerTransport(RtcPeerConnection connection, RtcEndpoint host, RtcConfiguration configuration)
     {
         (_connection, Host, _policy) = (connection, host, configuration.IceTransportPolicy);
         _timer = new HostTimer(OnTimer);
@@ -45,7 +45,7 @@ internal sealed class PeerTransport : IHostClient, IIceOutput, IDtlsOwner
         static uint RandomNumber() => (uint)RandomNumberGenerator.GetInt32(1, int.MaxValue);
     }
 
-    public RtcHost Host { get; }
+    public RtcEndpoint Host { get; }
 
     public IceAgent Agent { get; }
 

@@ -19,7 +19,7 @@ namespace Egregore.World.Rollback;
 /// <para>Feed it inputs and confirmations, and then call <see cref="Advance"/>. One thread.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Replica : ISimulationHost
+public sealed class Replica : ITransactionRunner
 {
     /// <summary>Prediction stops this far after the confirmed tick, so the room pauses without its server.</summary>
     public const int PredictedMsMax = 1_000;
@@ -106,7 +106,7 @@ public sealed class Replica : ISimulationHost
 
     internal Simulation Simulation => _simulation;
 
-    bool ISimulationHost.RunsLoops => true;
+    bool ITransactionRunner.RunsLoops => true;
 
     /// <summary>
     /// Handles a disconnect. The replica accepts no inputs until the next connection delivers a keyframe.
@@ -355,13 +355,13 @@ public sealed class Replica : ISimulationHost
         return InputDigest.HeadBytes + (count * InputDigest.ChangeBytes);
     }
 
-    bool ISimulationHost.MayRunScheduled(long untilMs) => false;
+    bool ITransactionRunner.MayRunScheduled(long untilMs) => false;
 
-    void ISimulationHost.RunScheduled(ScheduledCall call) { }
+    void ITransactionRunner.RunScheduled(ScheduledCall call) { }
 
-    void ISimulationHost.RunLoop(ReducerDefinition loop, long dueMs) => Run(loop, loop.ReadArguments([]), default);
+    void ITransactionRunner.RunLoop(ReducerDefinition loop, long dueMs) => Run(loop, loop.ReadArguments([]), default);
 
-    void ISimulationHost.RunHook(ReducerCall call, PeerId player) => Run(call.Reducer, call.Arguments.Span, player);
+    void ITransactionRunner.RunHook(ReducerCall call, PeerId player) => Run(call.Reducer, call.Arguments.Span, player);
 
     private ref TickInfo InfoOf(long tick) => ref _ticks[tick & InputHistory.TicksMax];
 

@@ -40,14 +40,14 @@ internal enum TickEntry : byte
 /// whole second. Prior work: GGPO, and Photon Quantum, whose server confirms inputs.
 /// </para>
 /// </remarks>
-internal sealed class TickRecorder : ISimulationHost
+internal sealed class TickRecorder : ITransactionRunner
 {
     /// <summary>Arguments up to this size are always passed on. A patch is seldom smaller.</summary>
     private const int SmallArgumentsBytes = 128;
 
     private readonly Transactor _transactor;
     private readonly Simulation _simulation;
-    private readonly ISimulationHost _host;
+    private readonly ITransactionRunner _host;
     private readonly PublicState _state;
     private readonly MotionClock _clock;
     private readonly Action<long> _runCalls;
@@ -108,7 +108,7 @@ internal sealed class TickRecorder : ISimulationHost
     public Action<string, string>? TickUsedSecret { get; init; }
 
     /// <summary>Clients run <c>OnTick</c> in every step, so they cannot compute one without it.</summary>
-    bool ISimulationHost.RunsLoops
+    bool ITransactionRunner.RunsLoops
     {
         get
         {
@@ -267,25 +267,25 @@ internal sealed class TickRecorder : ISimulationHost
             PublicState.WriteRow(to, change);
     }
 
-    bool ISimulationHost.MayRunScheduled(long untilMs) => _host.MayRunScheduled(untilMs);
+    bool ITransactionRunner.MayRunScheduled(long untilMs) => _host.MayRunScheduled(untilMs);
 
-    void ISimulationHost.RunScheduled(ScheduledCall call) => _host.RunScheduled(call);
+    void ITransactionRunner.RunScheduled(ScheduledCall call) => _host.RunScheduled(call);
 
-    void ISimulationHost.RunLoop(ReducerDefinition loop, long dueMs)
+    void ITransactionRunner.RunLoop(ReducerDefinition loop, long dueMs)
     {
         _wasSimulated = false;
         _host.RunLoop(loop, dueMs);
         _isStepSimulated &= _wasSimulated;
     }
 
-    void ISimulationHost.RunHook(ReducerCall call, PeerId player)
+    void ITransactionRunner.RunHook(ReducerCall call, PeerId player)
     {
         _wasSimulated = false;
         _host.RunHook(call, player);
         _isStepSimulated &= _wasSimulated;
     }
 
-    void ISimulationHost.CommitSteps(List<RowChange> changes)
+    void ITransactionRunner.CommitSteps(List<RowChange> changes)
     {
         _wasSimulated = false;
         _host.CommitSteps(changes);

@@ -41,7 +41,7 @@ internal sealed class Crossings(AreaTriggers triggers)
     }
 
     /// <summary>Runs <c>OnEnter</c> and <c>OnExit</c> for a step between two world times.</summary>
-    public void Fire(ISimulationHost host, long fromMs, long toMs)
+    public void Fire(ITransactionRunner host, long fromMs, long toMs)
     {
         foreach (var (avatar, teleports, area, isExit, fraction) in _found)
         {

@@ -34,7 +34,7 @@ internal interface ICallRandom
 /// Runs the transactions that a <see cref="Simulation"/> starts by itself, and decides what else they need. The server
 /// journals and throttles them.
 /// </summary>
-internal interface ISimulationHost
+internal interface ITransactionRunner
 {
     /// <summary>Whether game loops and <c>OnTick</c> run now.</summary>
     bool RunsLoops { get; }

@@ -168,7 +168,7 @@ public sealed class Simulation
     /// <param name="tick">Later than <see cref="Tick"/>. Ticks in between never run.</param>
     /// <param name="host">Runs the transactions of timers, triggers and <c>OnTick</c>.</param>
     /// <param name="runCalls">Runs the reducer calls of a tick, in their order.</param>
-    internal void Step(long tick, ISimulationHost host, Action<long> runCalls)
+    internal void Step(long tick, ITransactionRunner host, Action<long> runCalls)
     {
         Invariant.Check(tick > Tick && !Db.IsInTransaction);
         _undo?.Begin(tick);
@@ -216,7 +216,13 @@ public sealed class Simulation
     /// <param name="input">The player's input for it.</param>
     /// <param name="host">Runs its transactions.</param>
     /// <param name="firesTriggers">Whether <c>OnEnter</c> and <c>OnExit</c> run.</param>
-    internal void CatchUp(Avatar avatar, long tick, ReadOnlySpan<byte> input, ISimulationHost host, bool firesTriggers)
+    internal void CatchUp(
+        Avatar avatar,
+        long tick,
+        ReadOnlySpan<byte> input,
+        ITransactionRunner host,
+        bool firesTriggers
+    )
     {
         Invariant.Check(tick <= Tick);
         StepAvatar(avatar, tick, input, firesTriggers);
@@ -323,7 +329,7 @@ public sealed class Simulation
         StepFailed?.Invoke(exception);
     }
 
-    private void CommitSteps(ISimulationHost host)
+    private void CommitSteps(ITransactionRunner host)
     {
         if (Rows?.Changes is not { Count: > 0 } changes)
             return;
@@ -331,7 +337,7 @@ public sealed class Simulation
         changes.Clear();
     }
 
-    private void RunStepRules(ISimulationHost host)
+    private void RunStepRules(ITransactionRunner host)
     {
         foreach (var rule in Db.Definition.StepRules)
         {
@@ -393,6 +399,6 @@ public sealed class Simulation
         _next.AsSpan().CopyTo(avatar.State);
     }
 
-    private void FireCrossings(long tick, ISimulationHost host) =>
+    private void FireCrossings(long tick, ITransactionRunner host) =>
         _crossings?.Fire(host, _clock.TimeOf(tick - 1) - LagMs, _clock.TimeOf(tick) - LagMs);
 }

@@ -23,7 +23,7 @@ internal sealed class Timers(Simulation simulation, int loopCatchUpMsMax)
     public long? NextLoopMs => FirstLoop() is >= 0 and var loop ? LoopsDueMs[loop] : null;
 
     /// <summary>Advances the world's time. Each call and loop on the way sees the time at which it is due.</summary>
-    public void Run(ISimulationHost host, long untilMs)
+    public void Run(ITransactionRunner host, long untilMs)
     {
         untilMs = Math.Max(simulation.WorldTimeMs, simulation.Capped(untilMs));
         for (var i = 0; i < _loops.Length; i++)

@@ -9,7 +9,7 @@ namespace Egregore.World;
 /// wait here, in order, while their shared rows are unavailable. Those that exceed their budget are throttled.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CallScheduler : ISimulationHost
+public sealed class CallScheduler : ITransactionRunner
 {
     private const int CallsPerTickMax = 1_000;
     private const int PostponedMax = 10_000;
@@ -57,7 +57,7 @@ public sealed class CallScheduler : ISimulationHost
 
     private Timers Timers => _transactor.Simulation.Timers;
 
-    bool ISimulationHost.RunsLoops => !SkipsLoops && !_transactor.Journal.IsBehind && RunsLoops?.Invoke() != false;
+    bool ITransactionRunner.RunsLoops => !SkipsLoops && !_transactor.Journal.IsBehind && RunsLoops?.Invoke() != false;
 
     internal void Tick(long nowMs)
     {
@@ -101,9 +101,9 @@ public sealed class CallScheduler : ISimulationHost
             _output.CallLost(lost.Call.Reducer, lost.Sender, "the world has stopped");
     }
 
-    void ISimulationHost.RunHook(ReducerCall call, PeerId player) => RunHook(call, player, _transactor.HostTimeMs);
+    void ITransactionRunner.RunHook(ReducerCall call, PeerId player) => RunHook(call, player, _transactor.HostTimeMs);
 
-    void ISimulationHost.CommitSteps(List<RowChange> changes)
+    void ITransactionRunner.CommitSteps(List<RowChange> changes)
     {
         if (_transactor.Journal.IsBehind)
             Database.Undo(changes);
@@ -111,10 +111,10 @@ public sealed class CallScheduler : ISimulationHost
             _transactor.Execute(new(RecordKind.Border) { Steps = changes, DueMs = _transactor.WorldTimeMs });
     }
 
-    bool ISimulationHost.MayRunScheduled(long untilMs) =>
+    bool ITransactionRunner.MayRunScheduled(long untilMs) =>
         _callsLeft > 0 && !_transactor.Journal.IsBehind && !_throttle.IsClosed(untilMs);
 
-    void ISimulationHost.RunScheduled(ScheduledCall call)
+    void ITransactionRunner.RunScheduled(ScheduledCall call)
     {
         _callsLeft--;
         Running = call;
@@ -154,7 +154,7 @@ public sealed class CallScheduler : ISimulationHost
         _transactor.Execute(new(RecordKind.Scheduled) { Scheduled = id });
     }
 
-    void ISimulationHost.RunLoop(ReducerDefinition reducer, long dueMs)
+    void ITransactionRunner.RunLoop(ReducerDefinition reducer, long dueMs)
     {
         if (!_loops.TryGetValue(reducer, out var loop))
             _loops[reducer] = loop = new Loop(reducer);

@@ -27,10 +27,10 @@ public sealed partial class ModuleMessageTests
 
     private sealed class EchoModule : Module
     {
-        public override WorldModule CreateWorld(IWorldHost world) => new Echo(world);
+        public override WorldModule CreateWorld(IWorldModuleContext world) => new Echo(world);
     }
 
-    private sealed class Echo(IWorldHost world) : WorldModule
+    private sealed class Echo(IWorldModuleContext world) : WorldModule
     {
         public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs) =>
             world.Send(player, message);

@@ -50,7 +50,7 @@ public sealed partial class ModuleStoreTests
     {
         public byte[] Restored { get; private set; } = [];
 
-        public void Write(byte note) => Host.Save([note]);
+        public void Write(byte note) => Context.Save([note]);
 
         public override void Restore(ReadOnlySpan<byte> kept) => Restored = kept.ToArray();
     }

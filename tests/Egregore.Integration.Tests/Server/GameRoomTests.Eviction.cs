@@ -111,7 +111,7 @@ public sealed partial class GameRoomTests
 
         // That does not keep its opponent from a match.
         var placed = new TaskCompletionSource<string>();
-        ((IMatchHost)orders).Place(null, [Attacker, Address(1)], new(), (room, _) => placed.SetResult(room));
+        ((IMatchmakerContext)orders).Place(null, [Attacker, Address(1)], new(), (room, _) => placed.SetResult(room));
         Assert.True(IsAwake(server, await placed.Task));
     }
 

@@ -135,7 +135,7 @@ public sealed partial class ServerModuleTests
         {
             public override string Name => name;
 
-            public override WorldModule CreateWorld(IWorldHost world) =>
+            public override WorldModule CreateWorld(IWorldModuleContext world) =>
                 world.Name == "main" ? new ReportingModule(report) : throw new FormatException();
         }
 
@@ -165,13 +165,13 @@ public sealed partial class ServerModuleTests
         [Table]
         public partial record Guest([Key] string Name);
 
-        public override WorldModule CreateWorld(IWorldHost world) => new GuestBookModule(world);
+        public override WorldModule CreateWorld(IWorldModuleContext world) => new GuestBookModule(world);
 
         [Reducer]
         private void Sign(ReducerContext ctx, string name) =>
             Guests.Put(new Guest(name.Length > 0 ? name : throw ctx.Reject("Write your name.")));
 
-        private sealed class GuestBookModule(IWorldHost world) : WorldModule
+        private sealed class GuestBookModule(IWorldModuleContext world) : WorldModule
         {
             public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs)
             {

@@ -9,8 +9,8 @@ namespace Egregore.WebRtc.Tests;
 /// <summary>The server's end of an unreliable channel, against a full peer connection.</summary>
 public sealed class DatagramChannelTests : IDisposable
 {
-    private readonly RtcHost _server = Peers.LoopbackHost();
-    private readonly RtcHost _clientHost = Peers.LoopbackHost();
+    private readonly RtcEndpoint _server = Peers.LoopbackHost();
+    private readonly RtcEndpoint _clientHost = Peers.LoopbackHost();
     private readonly RtcPeerConnection _client;
     private readonly RtcDataChannel _channel;
     private readonly RtcDatagramChannel _served;

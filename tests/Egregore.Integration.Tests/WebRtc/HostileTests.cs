@@ -128,7 +128,7 @@ public sealed class HostileTests
         pair.HostB.SendHook = (_, _, _) => ++answers > 0;
         var credentials = pair.B.Transport.Agent.Credentials;
 
-        for (var i = 0; i < RtcHost.FailedChecksPerSecondMax; i++)
+        for (var i = 0; i < RtcEndpoint.FailedChecksPerSecondMax; i++)
             Check("a guess");
         Check(credentials.Password);
         Assert.Equal(0, answers);

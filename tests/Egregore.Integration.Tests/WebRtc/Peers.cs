@@ -11,7 +11,7 @@ internal static class Peers
 {
     public static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
-    public static RtcHost LoopbackHost() => new(new RtcHostOptions { Addresses = [IPAddress.Loopback] });
+    public static RtcEndpoint LoopbackHost() => new(new RtcHostOptions { Addresses = [IPAddress.Loopback] });
 
     /// <summary>Carries descriptions and candidates between two ends, and waits until both are connected.</summary>
     public static Task ConnectAsync(RtcPeerConnection offerer, RtcPeerConnection answerer)
@@ -121,7 +121,7 @@ internal static class Peers
         TransportAddress.From(IPAddress.Parse(address), port);
 
     /// <summary>Makes a host drop datagrams in both directions and reorder some outgoing ones.</summary>
-    public static void AddLoss(this RtcHost host, int percent)
+    public static void AddLoss(this RtcEndpoint host, int percent)
     {
         var (received, sent) = (new Random(1), new Random(2));
         host.ReceiveHook = () => received.Next(100) < percent;
@@ -162,8 +162,8 @@ internal sealed class EchoPair : IDisposable
             Portable = portable,
             Time = time ?? TimeProvider.System,
         };
-        HostA = new RtcHost(options);
-        HostB = new RtcHost(options with { OnUnknownDatagram = () => Interlocked.Increment(ref _dropped) });
+        HostA = new RtcEndpoint(options);
+        HostB = new RtcEndpoint(options with { OnUnknownDatagram = () => Interlocked.Increment(ref _dropped) });
         A = new RtcPeerConnection(configuration ?? new(), HostA);
         B = new RtcPeerConnection(configuration ?? new(), HostB);
         B.Reliable.Message += (channel, message) => channel.TrySend(message);
@@ -171,9 +171,9 @@ internal sealed class EchoPair : IDisposable
         _inbox = A.Reliable.Inbox();
     }
 
-    public RtcHost HostA { get; }
+    public RtcEndpoint HostA { get; }
 
-    public RtcHost HostB { get; }
+    public RtcEndpoint HostB { get; }
 
     public RtcPeerConnection A { get; }
 

@@ -11,7 +11,7 @@ public sealed class StunServerTests : IDisposable
     private const string Request = "00010000" + Transaction;
 
     private readonly TestClock _clock = new(runs: false);
-    private readonly RtcHost _host;
+    private readonly RtcEndpoint _host;
     private int _unknown;
 
     public StunServerTests() =>

@@ -267,7 +267,7 @@ public sealed class YarnRunnerTests
         static string Tags(ImmutableArray<string> tags) => tags.IsEmpty ? "" : " #" + string.Join('#', tags);
     }
 
-    private sealed class Host : IYarnHost
+    private sealed class Host : IYarnContext
     {
         private readonly Dictionary<string, object> _values = [];
 

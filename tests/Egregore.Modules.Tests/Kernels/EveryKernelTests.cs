@@ -8,7 +8,9 @@ namespace Egregore.Kernels.Tests;
 /// <summary>Properties that every standard kernel must have.</summary>
 public sealed class EveryKernelTests
 {
-    /// <summary>The metering options affect a kernel's hash, so they must match those in build/meter-kernels.cs.</summary>
+    /// <summary>
+    /// The metering options affect a kernel's hash, so they must match those in build/meter-kernels.cs.
+    /// </summary>
     private static readonly MeterOptions Metering = new() { CallDepthMax = 256, CanonicalizeNaN = true };
 
     public static TheoryData<string> Names => KernelCase.Names;

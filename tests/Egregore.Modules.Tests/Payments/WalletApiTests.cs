@@ -221,7 +221,9 @@ public sealed class WalletApiTests : IDisposable
 
         await using var server = await StartRewoundAsync();
         Assert.Empty(
-            server.Services.GetRequiredService<SharedHost>().Data!.Read(db => db.Rows<PaymentsModule.Entitlement>())
+            server
+                .Services.GetRequiredService<SharedTablesService>()
+                .Data!.Read(db => db.Rows<PaymentsModule.Entitlement>())
         );
         var payments = server.Services.GetRequiredService<PaymentSystem>();
         var mismatches = await payments.Database.ReadAsync(sql => Overview.Read(sql, payments).Mismatches);
@@ -279,7 +281,7 @@ public sealed class WalletApiTests : IDisposable
         Assert.Equal(7, orders.Count(order => order.IsCompletedSuccessfully));
         Assert.Equal(10, await ada.BalanceAsync());
         await ada.RequestAsync("../account/delete");
-        var shared = nodes[^1].Services.GetRequiredService<SharedHost>().Data!;
+        var shared = nodes[^1].Services.GetRequiredService<SharedTablesService>().Data!;
         Assert.Equal([new(ada.Id, 35)], shared.Read(db => db.Rows<Labyrinth.Pouch>()));
     }
 

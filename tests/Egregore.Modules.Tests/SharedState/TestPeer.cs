@@ -47,7 +47,7 @@ internal sealed class TestPeers
 }
 
 /// <summary>Hosts one client part. Its gossip has no cache of ids, so the links must not form a loop.</summary>
-internal sealed class TestPeer : IClientHost
+internal sealed class TestPeer : IClientModuleContext
 {
     private readonly TestPeers _peers;
     private readonly List<TestPeer> _links = [];

@@ -322,8 +322,8 @@ public sealed class VoiceTests
         Settle();
         var messages = ada.Received.Count;
 
-        bob.Signal(ada, new string('x', VoiceHost.MessageBytesMax));
-        bob.Join(blocked: [.. Enumerable.Repeat(ada.Id, VoiceHost.BlockedMax + 1)]);
+        bob.Signal(ada, new string('x', VoiceWorldModule.MessageBytesMax));
+        bob.Join(blocked: [.. Enumerable.Repeat(ada.Id, VoiceWorldModule.BlockedMax + 1)]);
         bob.Player.SendToModule("voice", [255, 255, 255, 255, 1]);
         bob.Player.SendToModule("voice", []);
         _world.Advance(0.5);
@@ -374,8 +374,8 @@ public sealed class VoiceTests
         }
 
         var allowed =
-            (VoiceHost.SignalBurstBytes + (Seconds * VoiceHost.SignalBytesPerSecond))
-            / Math.Max(sdpBytes, VoiceHost.SignalCostBytesMin);
+            (VoiceWorldModule.SignalBurstBytes + (Seconds * VoiceWorldModule.SignalBytesPerSecond))
+            / Math.Max(sdpBytes, VoiceWorldModule.SignalCostBytesMin);
         Assert.InRange(sent, allowed * 3 / 2, int.MaxValue);
         Assert.InRange(ada.Signals.Length, allowed / 2, allowed);
     }

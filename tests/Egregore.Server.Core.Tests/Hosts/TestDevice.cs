@@ -93,7 +93,7 @@ internal sealed class TestDevice
 
     private void Wake(int afterMs) => _timer.Change(TimeSpan.FromMilliseconds(afterMs), default);
 
-    private sealed class Bridge(TestDevice device, VirtualClient client) : IConnectionHost, IPipeListener
+    private sealed class Bridge(TestDevice device, VirtualClient client) : IConnectionTransport, IPipeListener
     {
         private VirtualConnection _connection = null!;
         private DevicePipe _pipe = null!;

@@ -102,7 +102,7 @@ public sealed class Scout : Module
 {
     public TaskQueue? Tasks { get; private set; }
 
-    public override WorldModule CreateWorld(IWorldHost world) => new ServerSide(Tasks = new TaskQueue(world));
+    public override WorldModule CreateWorld(IWorldModuleContext world) => new ServerSide(Tasks = new TaskQueue(world));
 
     private sealed class ServerSide(TaskQueue tasks) : WorldModule
     {

@@ -128,7 +128,7 @@ public sealed class ClientModuleTests
 
         public List<(PeerId From, int Letter)> Routed { get; } = [];
 
-        public IClientHost Mail => Host;
+        public IClientModuleContext Mail => Context;
 
         public List<byte> FromServer { get; } = [];
 
@@ -137,7 +137,7 @@ public sealed class ClientModuleTests
         public override bool Receive(PeerId from, ReadOnlySpan<byte> message, bool isDirect)
         {
             Letters.Add((from, message[0], isDirect));
-            Host.Emit(message);
+            Context.Emit(message);
             return true;
         }
 

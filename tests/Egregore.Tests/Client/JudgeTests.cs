@@ -85,7 +85,7 @@ public sealed class JudgeTests
     /// <summary>A module that lets Mallory send arbitrary messages.</summary>
     private sealed class Liar : ClientModule
     {
-        public IClientHost Mail => Host;
+        public IClientModuleContext Mail => Context;
 
         public override bool Receive(PeerId from, ReadOnlySpan<byte> message, bool isDirect) => true;
     }

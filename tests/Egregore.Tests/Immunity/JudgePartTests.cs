@@ -122,7 +122,7 @@ public sealed class JudgePartTests
         machine.Module.Tick();
     }
 
-    private sealed class Machine : IJudgeHost
+    private sealed class Machine : IJudgeContext
     {
         private readonly PeerId _other;
 

@@ -62,7 +62,7 @@ public sealed class UndoTests
     /// <summary>
     /// Four players with random inputs. They and the server call any reducer, with small random arguments.
     /// </summary>
-    private sealed class Run : ISimulationHost, ICallRandom
+    private sealed class Run : ITransactionRunner, ICallRandom
     {
         private const long StartMs = 1_800_000_000_000;
 

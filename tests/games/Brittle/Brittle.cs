@@ -57,7 +57,7 @@ public sealed partial class Brittle : Game
 
     private sealed class BugModule : Module
     {
-        public override WorldModule? CreateWorld(IWorldHost world)
+        public override WorldModule? CreateWorld(IWorldModuleContext world)
         {
             world.Transactor.Db.RowChanged += (_, before, _) =>
             {

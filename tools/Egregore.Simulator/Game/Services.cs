@@ -69,7 +69,7 @@ internal sealed partial class Radio : Module
 
     public bool HasFog { get; init; }
 
-    public override WorldModule CreateWorld(IWorldHost world) => new Tower(world, HasFog);
+    public override WorldModule CreateWorld(IWorldModuleContext world) => new Tower(world, HasFog);
 
     protected override void OnCreate(ReducerContext ctx) =>
         Foundings.Put(new Founding(0, (Foundings.Find(0)?.Runs ?? 0) + 1));
@@ -80,7 +80,7 @@ internal sealed partial class Radio : Module
         return Economy.Purses.Find(ctx.Sender)?.Coins < 0 ? throw ctx.Reject("Pay your debts first.") : text;
     }
 
-    private sealed class Tower(IWorldHost world, bool hasFog) : WorldModule
+    private sealed class Tower(IWorldModuleContext world, bool hasFog) : WorldModule
     {
         private const int BytesQueuedMax = 4_096;
 

@@ -1,7 +1,7 @@
-// Runs tasks of the physics kernel (layout in modules/Helpers/kernels/physics/README.md) in the official Rapier package. It adds the
-// same bodies and blocks in the same order, so a new world matches the kernel's result bit for bit. It reads JSON
-// lines, and writes {"ms", "state"} for each. The state is each body's position and rotation, as seven little-endian
-// floats in base64.
+// Runs tasks of the physics kernel (layout in modules/Helpers/kernels/physics/README.md) in the official Rapier
+// package. It adds the same bodies and blocks in the same order, so a new world matches the kernel's result bit for
+// bit. It reads JSON lines, and writes {"ms", "state"} for each. The state is each body's position and rotation, as
+// seven little-endian floats in base64.
 //
 //   {"new": TASK}    creates a world from the task, and runs its steps
 //   {"keep": TASK}   creates a persistent world in which no body sleeps, and runs the task's steps

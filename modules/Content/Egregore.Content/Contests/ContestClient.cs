@@ -9,7 +9,7 @@ namespace Egregore.Content.Contests;
 /// The client side of contests. It publishes the player's records by gossip. While a page shows contests, it also
 /// compares its book with those of linked peers and of the server.
 /// </summary>
-internal sealed class ContestClient(IClientHost host, ContentCatalog catalog)
+internal sealed class ContestClient(IClientModuleContext host, ContentCatalog catalog)
 {
     private const int SyncMs = 1_000;
     private const int WatchedMs = 30_000;

@@ -14,7 +14,7 @@ internal sealed class DialogPlayer
 
     private readonly YarnFile _file;
     private readonly YarnProgram _program;
-    private readonly TrialHost _host;
+    private readonly TrialYarnContext _host;
     private readonly YarnRunner _runner;
     private readonly Dictionary<string, State> _states = [];
     private readonly Queue<State> _choices = new();
@@ -75,7 +75,7 @@ internal sealed class DialogPlayer
         var lines = turn.Lines.Select(line => line.Speaker is "" ? line.Text : $"{line.Speaker}: {line.Text}");
         // The language filter reads each new text.
         Spend(lines.Concat(turn.Options.Select(option => option.Text)).Where(_texts.Add).Sum(text => text.Length) / 2);
-        var values = _host.Variables.Select(one => $"{one.Key}={TrialHost.Format(one.Value)}");
+        var values = _host.Variables.Select(one => $"{one.Key}={TrialYarnContext.Format(one.Value)}");
         var key =
             $"{string.Join(' ', turn.Position)}/{string.Join(' ', turn.Options.Select(option => option.Index))}/"
             + string.Join('\n', values.Order(StringComparer.Ordinal));

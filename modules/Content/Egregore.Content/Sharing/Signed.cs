@@ -30,7 +30,7 @@ internal static class Signed
             : null;
 
     /// <summary>Verifies the author's signature. Objections and appeals have none.</summary>
-    public static void Verify(this IClientHost host, Proposal proposal, Action<bool> then)
+    public static void Verify(this IClientModuleContext host, Proposal proposal, Action<bool> then)
     {
         if (proposal.Stage > 0)
             then(true);
@@ -38,7 +38,7 @@ internal static class Signed
             host.Verify(proposal.PublicKey.Span, proposal.Signature.Span, Asset(proposal.AssetId()), then);
     }
 
-    public static void Verify(this IClientHost host, Ballot ballot, Action<bool> then) =>
+    public static void Verify(this IClientModuleContext host, Ballot ballot, Action<bool> then) =>
         host.Verify(ballot.PublicKey.Span, ballot.Signature.Span, Bytes(ballot), then);
 
     public static ContentId AssetId(this Proposal proposal) => ContentId.Of(proposal.Asset.Span);

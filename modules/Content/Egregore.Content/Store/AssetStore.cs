@@ -6,7 +6,7 @@ using static Egregore.Content.ContentModule;
 namespace Egregore.Content.Store;
 
 /// <summary>Reads the module's shared tables between transactions, which adds nothing to a journal.</summary>
-internal sealed class AssetStore(IWorldHost world, ContentOptions options)
+internal sealed class AssetStore(IWorldModuleContext world, ContentOptions options)
 {
     private const int FoundMax = 60;
     private const int PerAuthorMax = 100;

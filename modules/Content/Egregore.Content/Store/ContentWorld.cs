@@ -8,7 +8,7 @@ namespace Egregore.Content.Store;
 /// <summary>
 /// The server's part in one world: it certifies and serves assets, signs the roster, and stores contests.
 /// </summary>
-internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : WorldModule
+internal sealed class ContentWorld(IWorldModuleContext world, ContentCatalog catalog) : WorldModule
 {
     // Costs are in tokens. A request that costs more than its sender has is dropped, and clients repeat what matters.
     private const int ReadCost = 1;

@@ -26,19 +26,19 @@ internal sealed class DraftGenerator
     private const int AcceptedStars = 4;
     private const int RefusedStars = 1;
 
-    private readonly IClientHost _host;
+    private readonly IClientModuleContext _host;
     private readonly SharingNode _node;
     private readonly BoundedMap<ContentId, ImmutableArray<string>> _shownTags = new(ShownMax);
     private BoundedMap<ContentId, ContentAgent> _agents = new(AgentsMax);
     private LearnedModel? _learned;
 
-    public DraftGenerator(IClientHost host, SharingNode node)
+    public DraftGenerator(IClientModuleContext host, SharingNode node)
     {
         (_host, _node) = (host, node);
         node.Ratings.Rated += (entry, player, stars) => Rate(player, entry.Id, entry.Tags, stars);
         node.Library.Added += entry => Remember(entry.Id, AcceptedStars);
         node.Library.Removed += entry => Remember(entry.Id, RefusedStars);
-        node.Outbox.Refused += id => Remember(id, RefusedStars);
+        node.PendingShares.Refused += id => Remember(id, RefusedStars);
         node.Roster.Changed += previous =>
         {
             foreach (var voter in previous.Roster.Voters.Concat(node.Roster.Voters.Roster.Voters))

@@ -18,21 +18,21 @@ internal sealed class StudioApi
     private const int TypingMs = 400;
     private const int SearchAgainMs = 60_000;
 
-    private readonly IClientHost _host;
+    private readonly IClientModuleContext _host;
     private readonly SharingNode _node;
     private readonly DraftGenerator _drafts;
     private readonly List<StoreQuery> _queries = [];
     private long _queryDueMs;
     private (string Text, long AtMs, bool IsDue) _typed = ("", 0, false);
 
-    public StudioApi(IClientHost host, SharingNode node, DraftGenerator drafts)
+    public StudioApi(IClientModuleContext host, SharingNode node, DraftGenerator drafts)
     {
         _host = host;
         _node = node;
         _drafts = drafts;
         node.Library.Changed += entry => Emit(Describe(entry));
         node.Voting.Changed += OnRoundChanged;
-        node.Outbox.Added += asset =>
+        node.PendingShares.Added += asset =>
             Emit(Catalog.Describe(asset) with { Status = AssetStatus.Voting, IsPending = true });
         node.Roster.Changed += _ =>
         {
@@ -70,7 +70,7 @@ internal sealed class StudioApi
             ImportDraft import => _drafts.Import(import.Input.Span, import.Output.Span),
             Train train => _drafts.Train(train.Kind),
             EditProfile profile => _drafts.EditProfile(profile),
-            Share share => Result(_node.Outbox.Share(share.Asset, share.IsUnchecked)),
+            Share share => Result(_node.PendingShares.Share(share.Asset, share.IsUnchecked)),
             Browse browse => Browse(browse),
             AssetRating rating => Result(
                 Rate(ContentId.Read(rating.AssetId.Span), rating.Stars) ? null : "It cannot be rated."
@@ -215,7 +215,7 @@ internal sealed class StudioApi
         if ((round.IsAppeal ? Library.FindHeld(round.AssetId) : Library.Find(round.AssetId)) is { } entry)
             Emit(Describe(entry));
         // A failed vote is not final for its author, since the server decides next.
-        else if (!round.IsOpen && _node.Outbox.Contains(round.AssetId))
+        else if (!round.IsOpen && _node.PendingShares.Contains(round.AssetId))
             Emit(Describe(round) with { Status = AssetStatus.Voting, Weight = 0, IsPending = true });
         else
             Emit(Describe(round));
@@ -239,7 +239,7 @@ internal sealed class StudioApi
         Describe(entry.Decisions[0]) with
         {
             Status = entry.IsRemoved ? AssetStatus.Removed : AssetStatus.Accepted,
-            IsPending = _node.Outbox.Contains(entry.Id),
+            IsPending = _node.PendingShares.Contains(entry.Id),
             OriginalName = Library.Find(ContentId.Read(entry.Asset.Original.Span)) is { IsRemoved: false } original
                 ? ContentTexts.NameOf(original.Asset)
                 : "",

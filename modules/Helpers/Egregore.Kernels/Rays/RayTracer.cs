@@ -3,9 +3,9 @@ using System.Numerics;
 namespace Egregore.Kernels.Rays;
 
 /// <summary>
-/// The path tracer of <c>modules/Helpers/kernels/ray-tile</c>, for single pixels. It performs the kernel's f32 operations in the same
-/// order, so that the bits agree. Vector operators work on each element, and .NET never fuses multiply and add
-/// implicitly.
+/// The path tracer of <c>modules/Helpers/kernels/ray-tile</c>, for single pixels. It performs the kernel's f32
+/// operations in the same order, so that the bits agree. Vector operators work on each element, and .NET never fuses
+/// multiply and add implicitly.
 /// </summary>
 internal ref struct RayTracer
 {

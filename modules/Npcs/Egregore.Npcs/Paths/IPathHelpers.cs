@@ -8,10 +8,10 @@ namespace Egregore.Npcs;
 public interface IHelperService
 {
     /// <summary>Returns null if the server has no helpers module.</summary>
-    IPathHelpers? OpenPaths(IWorldHost world);
+    IPathHelpers? OpenPaths(IWorldModuleContext world);
 
     /// <inheritdoc cref="OpenPaths"/>
-    IMindHelpers? OpenMinds(IWorldHost world, IGameKernel kernel);
+    IMindHelpers? OpenMinds(IWorldModuleContext world, IGameKernel kernel);
 }
 
 /// <summary>Finds one world's paths as tasks, for which the world pays. Disposing cancels them.</summary>

@@ -15,7 +15,7 @@ namespace Egregore.Npcs;
 internal sealed class HelperMinds(
     NpcWorld world,
     NpcsModule module,
-    IWorldHost server,
+    IWorldModuleContext server,
     IMindHelpers helpers,
     NpcHosts hosts
 )

@@ -37,7 +37,7 @@ internal sealed class NpcWorld : WorldModule
     private const int PathSquaresPerTick = 50_000;
 
     private readonly NpcsModule _module;
-    private readonly IWorldHost _host;
+    private readonly IWorldModuleContext _host;
     private readonly Dictionary<NpcHosts, HelperMinds> _helperMinds = [];
     private readonly Navigator _navigator;
     private readonly IPathHelpers? _helpers;
@@ -47,7 +47,7 @@ internal sealed class NpcWorld : WorldModule
     private readonly HashSet<(NpcKind Kind, string Event)> _handledEvents = [];
 
     /// <exception cref="InvalidOperationException">A kind names what the game lacks.</exception>
-    public NpcWorld(NpcsModule module, IWorldHost host)
+    public NpcWorld(NpcsModule module, IWorldModuleContext host)
     {
         var (db, game) = (host.Transactor.Db, host.Transactor.Definition);
         (_module, _host, Motion) = (module, host, (IMotion)game.Motion!);

@@ -19,7 +19,7 @@ internal sealed class Population
 
     private readonly NpcWorld _world;
     private readonly NpcsModule _module;
-    private readonly IWorldHost _host;
+    private readonly IWorldModuleContext _host;
     private readonly Table<NpcRecord, PeerId> _records;
     private readonly Table<NpcMemory, string> _memories;
     private readonly Dictionary<PeerId, Agent> _agents = [];
@@ -28,7 +28,7 @@ internal sealed class Population
     private long _storedMs;
     private long _created;
 
-    public Population(NpcWorld world, NpcsModule module, IWorldHost host)
+    public Population(NpcWorld world, NpcsModule module, IWorldModuleContext host)
     {
         var db = host.Transactor.Db;
         (_world, _module, _host) = (world, module, host);

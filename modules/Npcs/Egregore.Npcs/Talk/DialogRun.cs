@@ -8,7 +8,8 @@ namespace Egregore.Npcs;
 
 /// <summary>Runs a script for one player and one NPC in one transaction, and implements the built-in methods.</summary>
 [ServerOnly]
-internal sealed class DialogRun(ReducerContext context, Game game, DialogScript script, NpcsModule.Npc npc) : IYarnHost
+internal sealed class DialogRun(ReducerContext context, Game game, DialogScript script, NpcsModule.Npc npc)
+    : IYarnContext
 {
     // Without a model, each <<listen>> is skipped, so a loop around one would never reach the player.
     private const int SkipsMax = 16;

@@ -6,7 +6,7 @@ namespace Egregore.Npcs;
 
 /// <summary>Continues conversations when the model has answered, and ends those that players have left.</summary>
 [ServerOnly]
-internal sealed class DialogWorld(IWorldHost world) : WorldModule
+internal sealed class DialogWorld(IWorldModuleContext world) : WorldModule
 {
     private const int CheckIntervalMs = 500;
 

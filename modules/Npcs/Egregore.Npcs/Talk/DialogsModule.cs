@@ -141,7 +141,7 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
 
     /// <inheritdoc/>
     [ServerOnly]
-    public override WorldModule CreateWorld(IWorldHost world)
+    public override WorldModule CreateWorld(IWorldModuleContext world)
     {
         var npcs = world.Transactor.Definition.Modules.OfType<NpcsModule>().FirstOrDefault()
             ?? throw new ArgumentException("DialogsModule needs NPCs: add an NpcsModule to the game's Modules.");

@@ -5,7 +5,7 @@ using Egregore.World;
 namespace Egregore.Server.Tests.Conversations;
 
 /// <summary>Plays a conversation to the C# client. web/test/replay.ts does the same in TypeScript.</summary>
-internal sealed class Replay : IClientCoreHost
+internal sealed class Replay : IClientPlatform
 {
     private readonly ClientCore _core;
     private readonly List<string> _lines = [];

@@ -82,11 +82,11 @@ public sealed class SlowHelperTests
 
     private sealed class Service : IPhotosService
     {
-        public WorldModule Open(IPhotoSource source, IWorldHost world)
+        public WorldModule Open(IPhotoSource source, IWorldModuleContext world)
         {
-            var work = world.Services.GetRequiredService<IWorkHost>();
+            var work = world.Services.GetRequiredService<IWorkService>();
             work.Use(Kernel.Standard("ray-tile"));
-            return new PhotoHost(new PhotoOptions(), source, work, world);
+            return new PhotoWorldModule(new PhotoOptions(), source, work, world);
         }
     }
 }

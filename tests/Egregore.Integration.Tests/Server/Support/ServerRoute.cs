@@ -24,7 +24,7 @@ internal sealed record ServerRoute(HttpMethod Method, RouteEndpoint Endpoint)
             options => (change?.Invoke(options) ?? options) with { Configuration = configuration },
             game: new AllRoutesGame(),
             configure: services =>
-                services.AddSingleton(all => new BlastDemo(all.GetRequiredService<WorkHost>(), new FastTime()))
+                services.AddSingleton(all => new BlastDemo(all.GetRequiredService<WorkService>(), new FastTime()))
         );
     }
 

@@ -360,7 +360,7 @@ public sealed class HelperTests
         one.Start(slots: 64);
         other.Start(slots: 64);
         await server.WaitAsync(report => report.Work().Stats.Parked == 2);
-        var work = server.Server.Services.GetRequiredService<WorkHost>();
+        var work = server.Server.Services.GetRequiredService<WorkService>();
         for (var i = 0; i < tasks; i++)
         {
             var submitted = work.Submit(
@@ -386,7 +386,7 @@ public sealed class HelperTests
         await server.WaitAsync(report => report.Work().Stats.Parked == 1);
         for (var i = 0; i < 20; i++)
             await RunAsync(server, kernel, [(byte)i]);
-        var work = server.Server.Services.GetRequiredService<WorkHost>();
+        var work = server.Server.Services.GetRequiredService<WorkService>();
         var (paid, balances) = work.Read(
             (coordinator, _) => (coordinator.Counters.Paid, work.Credits.Balances.Values.Sum())
         );

@@ -13,7 +13,7 @@ public sealed class KernelDownloadTests
     public async Task A_kernel_is_compressed_once_and_asked_for_once()
     {
         await using var server = await TestServer.StartAsync();
-        var library = server.Server.Services.GetRequiredService<WorkHost>().Library;
+        var library = server.Server.Services.GetRequiredService<WorkService>().Library;
         var kernel = Egregore.Kernels.StandardKernels.All[0].Hash;
         using var request = new HttpRequestMessage(HttpMethod.Get, $"/kernels/{kernel}.wasm");
         request.Headers.AcceptEncoding.ParseAdd("gzip, br");

@@ -8,7 +8,7 @@ public abstract class BrowserTests
     /// <summary>The browser echoes both channels, and then the offerer closes.</summary>
     private protected async Task EchoAsync(bool weOffer, int lossPercent)
     {
-        using var host = new RtcHost();
+        using var host = new RtcEndpoint();
         using var ours = new RtcPeerConnection(new(), host);
         await using var page = await OpenPageAsync();
         if (weOffer)
@@ -32,7 +32,7 @@ public abstract class BrowserTests
     /// <summary>A message bounces between the browser and a server's datagram channel.</summary>
     private protected async Task DatagramsAsync()
     {
-        using var host = new RtcHost();
+        using var host = new RtcEndpoint();
         await using var page = await OpenPageAsync();
         RtcDatagramChannel? served = null;
         var bounces = 0;

@@ -102,7 +102,7 @@ internal sealed class TestMesh
 }
 
 /// <summary>One player's client.</summary>
-internal sealed class TestPeer(TestMesh mesh, string name, ContentOptions? options) : IClientHost
+internal sealed class TestPeer(TestMesh mesh, string name, ContentOptions? options) : IClientModuleContext
 {
     private readonly EcdsaP256 _key = EcdsaP256.Create();
     private readonly Random _random = new(name[0]);

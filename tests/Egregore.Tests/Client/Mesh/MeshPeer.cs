@@ -4,7 +4,7 @@ using Egregore.Protocol;
 namespace Egregore.Client.Core.Tests;
 
 /// <summary>Hosts one node of a <see cref="TestMesh"/>, and records what the node does.</summary>
-internal sealed class MeshPeer : IMeshHost
+internal sealed class MeshPeer : IMeshPlatform
 {
     private readonly TestMesh _mesh;
 

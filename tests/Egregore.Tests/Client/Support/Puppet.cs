@@ -9,7 +9,7 @@ namespace Egregore.Client.Core.Tests.Support;
 /// A client core that moves only when the test moves it. This host records what the core does, and passes it on to the
 /// virtual network.
 /// </summary>
-internal sealed class Puppet : IClientCoreHost
+internal sealed class Puppet : IClientPlatform
 {
     private readonly Arena _arena;
 

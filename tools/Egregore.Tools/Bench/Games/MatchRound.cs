@@ -107,7 +107,7 @@ internal static class MatchRound
 
     private sealed record Queue(string Name, MatchRules Rules, int[] Sizes);
 
-    private sealed class Host : TimeProvider, IMatchHost
+    private sealed class Host : TimeProvider, IMatchmakerContext
     {
         public long NowMs { get; set; } = 1;
 

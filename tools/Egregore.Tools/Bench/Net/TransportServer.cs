@@ -16,7 +16,7 @@ namespace Egregore.Tools.Bench.Net;
 /// The server's sockets without a world behind them. It counts the inputs that come in. One thread sends every client a
 /// snapshot in each frame, as a world's loop does: as a datagram if the client has a channel.
 /// </summary>
-internal sealed class TransportServer : IConnectionHost, IStartupFilter
+internal sealed class TransportServer : IConnectionTransport, IStartupFilter
 {
     public const int SnapshotBytes = 100;
 

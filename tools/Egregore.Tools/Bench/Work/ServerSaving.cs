@@ -35,7 +35,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
     private static readonly TerrainGenerator Generator = new(seed: 1);
 
-    private readonly WorkHost _work = server.Services.GetRequiredService<WorkHost>();
+    private readonly WorkService _work = server.Services.GetRequiredService<WorkService>();
     private readonly PathGrid _grid = VillageTrips.Ground();
 
     public static async IAsyncEnumerable<Measure> RunAsync(

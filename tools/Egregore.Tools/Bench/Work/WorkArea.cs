@@ -63,7 +63,7 @@ public sealed class WorkArea : IBenchArea
         try
         {
             await using var server = await StartAsync(data, cancellation).ConfigureAwait(false);
-            using var driver = new WorkDriver(server.Services.GetRequiredService<WorkHost>());
+            using var driver = new WorkDriver(server.Services.GetRequiredService<WorkService>());
             var fuel = driver.AddKernel();
             await using (
                 var helpers = await HelpersAsync(server, Helpers, Slots, fuel, cancellation).ConfigureAwait(false)

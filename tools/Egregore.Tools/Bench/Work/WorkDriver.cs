@@ -7,7 +7,7 @@ using Egregore.Tasks.Work;
 namespace Egregore.Tools.Bench.Work;
 
 /// <summary>Submits tasks of an empty kernel to a server's coordinator, from one thread at a time.</summary>
-internal sealed class WorkDriver(WorkHost work) : IDisposable
+internal sealed class WorkDriver(WorkService work) : IDisposable
 {
     // (memory 0 1), alloc: (i32) -> i32.const 0, run: (i32 i32) -> i64.const 0
     private static readonly byte[] EmptyKernel = Convert.FromHexString(

@@ -30,7 +30,7 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
     /// <summary>A peer that requests an asset gets no answer, or an invalid proof and useless index entries.</summary>
     public override void ReceiveRouted(PeerId from, ReadOnlySpan<byte> message)
     {
-        if (Host.Random(2) == 0 || Signed.Unpack(message) is not Lookup lookup)
+        if (Context.Random(2) == 0 || Signed.Unpack(message) is not Lookup lookup)
             return;
         var found = new LookupResult
         {
@@ -45,18 +45,18 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
                     .Range(0, 8)
                     .Select(_ => new IndexEntry
                     {
-                        AssetId = ContentId.Of(BitConverter.GetBytes(Host.Random(int.MaxValue))).ToArray(),
+                        AssetId = ContentId.Of(BitConverter.GetBytes(Context.Random(int.MaxValue))).ToArray(),
                         Words = lookup.Words,
                     }),
             ],
         };
-        Host.Route(from, MessageBody.LookupResult(found).Pack());
+        Context.Route(from, MessageBody.LookupResult(found).Pack());
     }
 
     /// <summary>Proposes an invalid asset to its accomplices, or sends a forged certificate.</summary>
     public void Attack()
     {
-        if (Host.Random(3) == 0)
+        if (Context.Random(3) == 0)
         {
             // The asset is valid, but the ballots are forged.
             var asset = GenerateAsset().ToArray();
@@ -64,11 +64,11 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
             return;
         }
 
-        var electors = run.Draw(Host.Random(2) == 0 ? ElectorsMax : ElectorsMax / 2, malicious: true);
+        var electors = run.Draw(Context.Random(2) == 0 ? ElectorsMax : ElectorsMax / 2, malicious: true);
         if (electors.Count < ElectorsMax)
             electors.AddRange(run.Draw(ElectorsMax - electors.Count, malicious: false));
         var proposal = Propose(Spoil(GenerateAsset()), electors);
-        Host.Publish(MessageBody.Proposal(proposal).Pack());
+        Context.Publish(MessageBody.Proposal(proposal).Pack());
         run.Swarm.World.Clock.After(CertifyMs, () =>
             Show(
                 Certify(proposal, (id, voter) =>
@@ -83,26 +83,26 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
         var id = ContentId.Of(proposal.ToArray());
         if (run.IsMalicious(proposal.Author))
         {
-            Host.Publish(MessageBody.Ballot(run.Sign(id, key, true)).Pack());
+            Context.Publish(MessageBody.Ballot(run.Sign(id, key, true)).Pack());
             return;
         }
 
-        switch (Host.Random(4))
+        switch (Context.Random(4))
         {
             case 0:
                 break;
             case 1:
-                var victim = run.KeyOf(proposal.Electors[Host.Random(proposal.Electors.Length)].Member);
-                Host.Publish(MessageBody.Ballot(Forge(id, victim) with { Yes = false }).Pack());
+                var victim = run.KeyOf(proposal.Electors[Context.Random(proposal.Electors.Length)].Member);
+                Context.Publish(MessageBody.Ballot(Forge(id, victim) with { Yes = false }).Pack());
                 break;
             default:
-                Host.Publish(MessageBody.Ballot(run.Sign(id, key, false)).Pack());
+                Context.Publish(MessageBody.Ballot(run.Sign(id, key, false)).Pack());
                 break;
         }
     }
 
     private Asset GenerateAsset() =>
-        ContentGenerator.Make(new Recipe((AssetDataType)(1 + Host.Random(5)), (ulong)Host.Random(int.MaxValue)));
+        ContentGenerator.Make(new Recipe((AssetDataType)(1 + Context.Random(5)), (ulong)Context.Random(int.MaxValue)));
 
     /// <summary>Returns an encoding of the asset that breaks a rule.</summary>
     private byte[] Spoil(Asset asset)
@@ -110,7 +110,7 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
         if (asset.Data.Value is Item item)
             return (asset with { Data = AssetData.Item(item with { Stats = new ItemStats(900, 0, 0, 0) }) }).ToArray();
         var bytes = asset.ToArray();
-        return Host.Random(2) == 0 ? [.. bytes, 0] : bytes[..(bytes.Length / 2)];
+        return Context.Random(2) == 0 ? [.. bytes, 0] : bytes[..(bytes.Length / 2)];
     }
 
     /// <summary>It claims a high weight for its accomplices.</summary>
@@ -120,7 +120,7 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
             {
                 Asset = asset,
                 Author = (Member)key.Peer,
-                Time = Host.NowMs,
+                Time = Context.NowMs,
                 Electors =
                 [
                     .. electors
@@ -145,8 +145,8 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
 
     private void Show(Certificate certificate)
     {
-        foreach (var peer in Host.Linked)
-            Host.Send(peer, MessageBody.Certificate(certificate).Pack());
+        foreach (var peer in Context.Linked)
+            Context.Send(peer, MessageBody.Certificate(certificate).Pack());
     }
 
     private Ballot Forge(ContentId proposal, EcdsaP256 voter) =>

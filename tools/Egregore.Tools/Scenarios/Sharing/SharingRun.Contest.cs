@@ -143,8 +143,8 @@ public sealed partial class SharingRun
         /// <summary>Sends to the server and to all linked peers, and returns how many those are.</summary>
         public int Deliver(MessageBody body)
         {
-            Host.SendToServer(body.Pack());
-            return Host.Linked.Count(peer => Host.Send(peer, body.Pack()));
+            Context.SendToServer(body.Pack());
+            return Context.Linked.Count(peer => Context.Send(peer, body.Pack()));
         }
     }
 }

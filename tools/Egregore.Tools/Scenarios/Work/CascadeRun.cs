@@ -21,7 +21,7 @@ internal sealed class CascadeRun
     };
 
     private readonly CascadeSettings _settings;
-    private readonly VirtualHost _host;
+    private readonly VirtualWorkService _host;
     private SimulationRandom _random;
 
     public CascadeRun(CascadeSettings settings)
@@ -29,7 +29,7 @@ internal sealed class CascadeRun
         (_settings, _random) = (settings, new SimulationRandom(settings.Seed));
         // Helpers audit each other, since their speed is to be measured. Only a single one needs the server for that.
         var options = new WorkOptions { LocalRunsMax = settings.Helpers == 1 ? 1 : 0 };
-        _host = new VirtualHost(options, Kernel, _random.Next(), RunOnServer);
+        _host = new VirtualWorkService(options, Kernel, _random.Next(), RunOnServer);
     }
 
     public CascadeReport Run()

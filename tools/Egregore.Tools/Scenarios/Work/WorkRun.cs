@@ -19,7 +19,7 @@ internal sealed class WorkRun
 
     private readonly WorkSettings _settings;
     private readonly CancellationToken _cancel;
-    private readonly VirtualHost _host;
+    private readonly VirtualWorkService _host;
     private readonly VirtualHelper[] _helpers;
     private readonly Queue<Frame>[] _worlds;
     private readonly List<string> _failures = [];
@@ -44,7 +44,7 @@ internal sealed class WorkRun
         _helpers = VirtualHelper.Create(settings, ref _random);
         _worlds = [.. Enumerable.Range(0, settings.Worlds).Select(_ => new Queue<Frame>())];
         var options = new WorkOptions { LocalRunsMax = settings.LocalRuns, CriticalQuorum = settings.Quorum };
-        _host = new VirtualHost(options, VirtualKernel.Manifest, _random.Next(), RunOnServer);
+        _host = new VirtualWorkService(options, VirtualKernel.Manifest, _random.Next(), RunOnServer);
     }
 
     private enum Phase

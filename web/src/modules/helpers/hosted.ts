@@ -1,7 +1,7 @@
 import type { Module } from '../../../npm/api';
 import { toHex } from '../../edge/bytes';
 
-/** The first byte of a request to the module, as in `PlayerHost.cs`. */
+/** The first byte of a request to the module, as in `NpcClientModule.cs`. */
 const STEP = { identify: 0, start: 1, continue: 2 };
 const FUEL_BYTES = 8;
 

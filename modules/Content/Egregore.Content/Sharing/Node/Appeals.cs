@@ -6,7 +6,7 @@ namespace Egregore.Content.Sharing.Node;
 /// Manual votes, on what rules cannot detect: an ugly, stolen or hurtful asset. Any player can object to an asset, and
 /// its author can appeal once against the removal. The methods return null, or a sentence that says why they failed.
 /// </summary>
-internal sealed class Appeals(IClientHost host, Library library, Electorate electorate, Voting voting)
+internal sealed class Appeals(IClientModuleContext host, Library library, Electorate electorate, Voting voting)
 {
     public Round? RoundOf(Entry entry) => voting.Open.FirstOrDefault(one => one.IsAppeal && one.AssetId == entry.Id);
 

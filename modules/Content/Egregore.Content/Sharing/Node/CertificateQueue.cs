@@ -5,7 +5,7 @@ namespace Egregore.Content.Sharing.Node;
 
 /// <summary>Verifies the certificates of votes that this client has missed, and applies them to its library.</summary>
 internal sealed class CertificateQueue(
-    IClientHost host,
+    IClientModuleContext host,
     RosterSync roster,
     Presence presence,
     ClientRules rules,

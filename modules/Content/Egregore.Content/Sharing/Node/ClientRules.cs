@@ -4,7 +4,7 @@ using Egregore.Modules;
 namespace Egregore.Content.Sharing.Node;
 
 /// <summary>The catalog's rules and the game's kernels. All clients use the same fuel, and so agree.</summary>
-internal sealed class ClientRules(IClientHost host, ContentCatalog catalog)
+internal sealed class ClientRules(IClientModuleContext host, ContentCatalog catalog)
 {
     public ContentCatalog Catalog => catalog;
 

@@ -15,7 +15,7 @@ namespace Egregore.Content.Sharing.Node;
 /// excluded for a while: with a third of liars among all peers, half of all electorates would have too many.
 /// </remarks>
 internal sealed class Electorate(
-    IClientHost host,
+    IClientModuleContext host,
     RosterSync roster,
     Presence presence,
     SubNetworks networks,

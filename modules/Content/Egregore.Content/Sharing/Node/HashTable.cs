@@ -13,7 +13,7 @@ namespace Egregore.Content.Sharing.Node;
 /// certificates.
 /// </remarks>
 internal sealed class HashTable(
-    IClientHost host,
+    IClientModuleContext host,
     RosterSync roster,
     Presence presence,
     Beacon own,

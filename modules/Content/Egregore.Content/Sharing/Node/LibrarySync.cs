@@ -7,7 +7,13 @@ namespace Egregore.Content.Sharing.Node;
 /// Pull anti-entropy between linked peers (Demers et al., 1987). A client sends its library's digest to one peer after
 /// the other. A peer with another digest answers with its keys, and the client fetches what it lacks.
 /// </summary>
-internal sealed class LibrarySync(IClientHost host, RosterSync roster, Presence presence, byte joined, Library library)
+internal sealed class LibrarySync(
+    IClientModuleContext host,
+    RosterSync roster,
+    Presence presence,
+    byte joined,
+    Library library
+)
 {
     private const int IntervalMs = 1_000;
     private const int DoublingsMax = 6;

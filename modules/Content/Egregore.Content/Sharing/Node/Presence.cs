@@ -27,7 +27,7 @@ internal sealed class PeerState(PeerId id, long sinceMs)
 /// same peers to draw the same electors. So each gossips a beacon periodically, and a newcomer asks its first links for
 /// their lists.
 /// </summary>
-internal sealed class Presence(IClientHost host, RosterSync roster, Beacon own)
+internal sealed class Presence(IClientModuleContext host, RosterSync roster, Beacon own)
 {
     private const int PeersMax = 2_048;
     private const int BeaconMs = 20_000;

@@ -4,7 +4,7 @@ using Egregore.Protocol;
 namespace Egregore.Content.Sharing.Node;
 
 /// <summary>Signs and verifies ratings. Because they are signed, a late joiner can get them from any peer.</summary>
-internal sealed class RatingSync(IClientHost host, RosterSync roster, Library library)
+internal sealed class RatingSync(IClientModuleContext host, RosterSync roster, Library library)
 {
     private const int QueuedMax = 2_048;
     private const int VerifyingMax = 16;

@@ -7,7 +7,7 @@ namespace Egregore.Content.Sharing.Node;
 /// A client's copy of the roster. A client learns the server's key only from the server, and stores it. So a player who
 /// returns while the server is down can accept a newer roster from any peer.
 /// </summary>
-internal sealed class RosterSync(IClientHost host)
+internal sealed class RosterSync(IClientModuleContext host)
 {
     private const int QueryMs = 5_000;
     private const int RetryMs = 300;

@@ -10,7 +10,7 @@ internal sealed class SharingNode
     private readonly Presence _presence;
     private readonly LibrarySync _sync;
 
-    public SharingNode(IClientHost host, ContentCatalog catalog)
+    public SharingNode(IClientModuleContext host, ContentCatalog catalog)
     {
         var options = catalog.Options;
         var networks = new SubNetworks(catalog);
@@ -29,7 +29,7 @@ internal sealed class SharingNode
         var electorate = new Electorate(host, Roster, _presence, networks, Library, Rules.CanValidate);
         Voting = new(host, Roster, networks, Rules, Library, electorate);
         Appeals = new(host, Library, electorate, Voting);
-        Outbox = new(host, Roster, Rules, Library, electorate, Voting);
+        PendingShares = new(host, Roster, Rules, Library, electorate, Voting);
         Certificates = new(host, Roster, _presence, Rules, Library, electorate);
         Ratings = new(host, Roster, Library);
         HashTable = new(host, Roster, _presence, beacon, Library, Archive, Certificates);
@@ -44,7 +44,7 @@ internal sealed class SharingNode
     public Library Library { get; }
     public Voting Voting { get; }
     public Appeals Appeals { get; }
-    public Outbox Outbox { get; }
+    public PendingShares PendingShares { get; }
     public CertificateQueue Certificates { get; }
     public RatingSync Ratings { get; }
     public HashTable HashTable { get; }
@@ -60,7 +60,7 @@ internal sealed class SharingNode
         Ratings.Tick();
         HashTable.Tick();
         Voting.Tick();
-        Outbox.Tick();
+        PendingShares.Tick();
     }
 
     /// <summary>Returns whether to forward a gossiped message.</summary>

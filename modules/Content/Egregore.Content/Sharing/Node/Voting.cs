@@ -8,7 +8,7 @@ namespace Egregore.Content.Sharing.Node;
 /// accept a proposal, and more than a third refuse it. Electors vote on a new asset automatically, by the game's rules.
 /// </summary>
 internal sealed class Voting(
-    IClientHost host,
+    IClientModuleContext host,
     RosterSync roster,
     SubNetworks networks,
     ClientRules rules,
