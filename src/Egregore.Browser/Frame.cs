@@ -199,7 +199,7 @@ internal static partial class Frame
 
     private static Game CreateGame(string type, bool defersModules)
     {
-        Modules.ResidentKernels.OpenInBrowser = Browser.Kernels.OpenResident;
+        Modules.ResidentKernels.OpenInBrowser = Interop.Kernels.OpenResident;
         var rules = s_rules?.GetType(type[..type.IndexOf(',')]) ?? Type.GetType(type, throwOnError: true)!;
         var game = (Game)Activator.CreateInstance(rules, nonPublic: true)!;
         game.AreModulesDeferred = defersModules;

@@ -1,4 +1,4 @@
-using Egregore.Protocol.Tests.Everything;
+using Egregore.Wire.Tests.Everything;
 
 namespace Egregore.Protocol.Tests;
 

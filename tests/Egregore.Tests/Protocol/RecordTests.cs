@@ -1,6 +1,6 @@
-using Egregore.Protocol.Tests.Everything;
-using Egregore.Protocol.Tests.Everything.Inner;
 using Egregore.Protocol.Tests.Oracle;
+using Egregore.Wire.Tests.Everything;
+using Egregore.Wire.Tests.Everything.Inner;
 
 namespace Egregore.Protocol.Tests;
 

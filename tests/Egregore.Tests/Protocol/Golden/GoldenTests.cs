@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Reflection;
 using Egregore.Photos.Server;
-using Egregore.Protocol.Tests.Everything;
-using Egregore.Protocol.Tests.Everything.Inner;
+using Egregore.Wire.Tests.Everything;
+using Egregore.Wire.Tests.Everything.Inner;
 
 namespace Egregore.Protocol.Tests.Golden;
 

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
-using Egregore.Protocol.Tests.Everything;
-using Egregore.Protocol.Tests.Everything.Inner;
+using Egregore.Wire.Tests.Everything;
+using Egregore.Wire.Tests.Everything.Inner;
 
 namespace Egregore.Protocol.Tests.Hostile;
 
