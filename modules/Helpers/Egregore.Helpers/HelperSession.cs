@@ -14,7 +14,7 @@ namespace Egregore.Helpers;
 internal sealed class HelperSession(ModuleSocket socket, WorkService host) : ISocketHandler, IHelperLink
 {
     /// <summary>A message holds one task's output.</summary>
-    public const int MessageBytesMax = IWorkService.TaskBytesMax;
+    public const int MessageBytesMax = WorkLimits.TaskBytesMax;
     public const int BytesPerSecond = 16 << 20;
 
     private static readonly VerifyLimits HelloLimits = VerifyLimits.OfSize(ProtocolLimits.MessageBytesMax);
@@ -157,7 +157,7 @@ internal sealed class HelperSession(ModuleSocket socket, WorkService host) : ISo
             Peer = profile.Owner,
             Time = (ulong)host.NowMs,
             CreditsMax = WorkCoordinator.FreeSlotsMax,
-            TaskBytesMax = IWorkService.TaskBytesMax,
+            TaskBytesMax = WorkLimits.TaskBytesMax,
             // The rest of a message is for the lease and the hash.
             OutputBytesMax = MessageBytesMax - 1_024,
             PublicKey = host.Signer.PublicKey,

@@ -45,14 +45,7 @@ internal sealed partial class KernelLibrary(KernelSandbox sandbox, ILogger log)
     {
         foreach (var kernel in WithSamples)
         {
-            var run = Run(
-                kernel,
-                [],
-                Find(kernel)?.Sample,
-                1UL << 40,
-                IWorkService.TaskBytesMax,
-                CancellationToken.None
-            );
+            var run = Run(kernel, [], Find(kernel)?.Sample, 1UL << 40, WorkLimits.TaskBytesMax, CancellationToken.None);
             if (run is (WorkFault.Missing, _, _, var reason))
                 LogRefused(log, kernel, reason);
         }

@@ -168,8 +168,8 @@ internal static class WorkApi
             return Problem(ClassRule);
         if (price is < 0 or > 1_000_000_000 || fuel is 0 or > 1UL << 40)
             return Problem("price must be 0 to 1000000000 millionths per million fuel, and fuel 1 to 2^40");
-        if (Math.Min(input, output) < 1 || Math.Max(input, output) > IWorkService.TaskBytesMax)
-            return Problem($"input and output must be 1 to {IWorkService.TaskBytesMax} bytes");
+        if (Math.Min(input, output) < 1 || Math.Max(input, output) > WorkLimits.TaskBytesMax)
+            return Problem($"input and output must be 1 to {WorkLimits.TaskBytesMax} bytes");
 
         try
         {

@@ -187,7 +187,7 @@ internal sealed partial class WorkService : IWorkService, IHostedService, IDispo
     {
         var hash = kernel.Manifest.Hash;
         if (Library.Find(hash) is null && !AddKernel(kernel.Manifest, kernel.Module))
-            throw new KernelRefusedException($"the server already has {WorkCoordinator.KernelsMax} kernels");
+            throw new KernelRefusedException($"the server already has {WorkLimits.KernelsMax} kernels");
         Library.Find(hash)?.Sample ??= sample;
         return hash;
     }

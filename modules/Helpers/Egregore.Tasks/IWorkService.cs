@@ -14,9 +14,6 @@ namespace Egregore.Tasks;
 [DeviceService("Egregore.Tasks.DeviceWork, Egregore.Tasks")]
 public interface IWorkService
 {
-    /// <summary>The size limit of a task's shared block and input together.</summary>
-    const int TaskBytesMax = 1 << 20;
-
     /// <summary>The server's time, in milliseconds since the Unix epoch.</summary>
     long NowMs { get; }
 

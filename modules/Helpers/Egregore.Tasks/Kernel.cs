@@ -19,7 +19,7 @@ public delegate bool KernelCheck(ReadOnlySpan<byte> shared, ReadOnlySpan<byte> i
 public sealed class Kernel
 {
     // A helper's message also holds the lease and a hash.
-    private const int OutputBytesLimit = IWorkService.TaskBytesMax - 1_024;
+    private const int OutputBytesLimit = WorkLimits.TaskBytesMax - 1_024;
 
     private readonly Lazy<(KernelManifest Manifest, ReadOnlyMemory<byte> Module)> _loaded;
 
@@ -90,7 +90,7 @@ public sealed class Kernel
             Hash = KernelHash.Of(metered),
             Name = name.ToLowerInvariant(),
             FuelMax = (ulong)FuelMax,
-            InputBytesMax = IWorkService.TaskBytesMax,
+            InputBytesMax = WorkLimits.TaskBytesMax,
             OutputBytesMax = OutputBytesMax,
             Invariant = Check is null ? null : new Invariant(Check),
         };

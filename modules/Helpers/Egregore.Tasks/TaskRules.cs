@@ -41,10 +41,12 @@ public static class TaskRules
     {
         if (ctx.IsPrediction)
             return;
-        if ((long)task.SharedBytes.Length + task.Input.Length is > IWorkService.TaskBytesMax and var bytes)
+        if ((long)task.SharedBytes.Length + task.Input.Length is > WorkLimits.TaskBytesMax and var bytes)
+        {
             throw ctx.Reject(
-                $"the task for {done.Reducer} takes {bytes} bytes; the limit is {IWorkService.TaskBytesMax}"
+                $"the task for {done.Reducer} takes {bytes} bytes; the limit is {WorkLimits.TaskBytesMax}"
             );
+        }
         var stored = task with { IsSecret = task.IsSecret ?? ctx.HasSeenSecrets };
         EffectDefinition.StartTask(ctx, done.Reducer, done.Arguments, TaskCodec.Write(stored));
     }

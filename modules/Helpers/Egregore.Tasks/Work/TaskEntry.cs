@@ -64,9 +64,6 @@ internal sealed record Answer(byte[] Output, KernelHash Hash, ulong Fuel, Lease?
 /// <summary>A task in the coordinator.</summary>
 internal sealed class TaskEntry
 {
-    /// <summary>The maximum number of results for one task.</summary>
-    public const int CopiesMax = 6;
-
     private const long DeadlineMsMax = 60_000;
 
     // The first share of a task's time is for finding a helper. The last is reserved for checking the result.

@@ -19,9 +19,6 @@ namespace Egregore.Tasks.Work;
 /// </remarks>
 public sealed class WorkCoordinator
 {
-    /// <summary>The maximum number of registered kernels.</summary>
-    public const int KernelsMax = 64;
-
     /// <summary>The maximum number of free slots that one helper may offer.</summary>
     public const int FreeSlotsMax = 64;
 
@@ -94,10 +91,10 @@ public sealed class WorkCoordinator
     internal Reputations Reputations { get; }
 
     /// <summary>Registers a kernel, unless it is known.</summary>
-    /// <returns>False if there are <see cref="KernelsMax"/> others.</returns>
+    /// <returns>False if there are <see cref="WorkLimits.KernelsMax"/> others.</returns>
     public bool AddKernel(KernelManifest manifest) =>
         _kernels.ContainsKey(manifest.Hash)
-        || (_kernels.Count < KernelsMax && _kernels.TryAdd(manifest.Hash, new KernelEntry(manifest)));
+        || (_kernels.Count < WorkLimits.KernelsMax && _kernels.TryAdd(manifest.Hash, new KernelEntry(manifest)));
 
     /// <summary>Refuses further tasks of a kernel. Those in progress continue.</summary>
     public void RemoveKernel(KernelHash kernel) => _kernels.Remove(kernel);

@@ -50,7 +50,7 @@ public sealed record WorkOptions : IValidatableObject
     /// <inheritdoc/>
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
-        if (CriticalQuorum is < 0 or 1 or > TaskEntry.CopiesMax)
+        if (CriticalQuorum is < 0 or 1 or > WorkLimits.CopiesMax)
             yield return new($"CriticalQuorum is {CriticalQuorum}; it must be 0, or 2 to 6", [nameof(CriticalQuorum)]);
     }
 }

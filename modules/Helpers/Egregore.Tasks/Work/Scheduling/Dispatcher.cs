@@ -49,7 +49,7 @@ internal sealed class Dispatcher(
         var dueUs = task.DeadlineUs;
         if (!task.IsOnServer)
         {
-            var copies = Math.Min(TaskEntry.CopiesMax, task.Quorum + task.Answers.Count);
+            var copies = Math.Min(WorkLimits.CopiesMax, task.Quorum + task.Answers.Count);
             var needsHelper = nowUs < task.LeasesEndUs && !TryAssign(task, copies, nowUs);
             if (needsHelper)
                 dueUs = Math.Min(dueUs, nowUs < task.FindByUs ? task.FindByUs : nowUs + RetryUs);

@@ -79,7 +79,7 @@ internal sealed class OwnerEntry(PeerId id)
         if (Records.TryGetValue(kernel, out var record))
             return record;
         // Records of revoked and outdated kernels would otherwise accumulate.
-        if (Records.Count >= WorkCoordinator.KernelsMax)
+        if (Records.Count >= WorkLimits.KernelsMax)
             Records.Remove(Records.MinBy(one => one.Value.Trust.Evidence.AtUs).Key);
         return Records[kernel] = new KernelRecord();
     }

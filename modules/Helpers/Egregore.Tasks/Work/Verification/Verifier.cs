@@ -144,7 +144,7 @@ internal sealed class Verifier(
             return;
         }
 
-        var copies = Math.Clamp(isDisputed ? task.Answers.Count + 1 : 2, task.Quorum, TaskEntry.CopiesMax);
+        var copies = Math.Clamp(isDisputed ? task.Answers.Count + 1 : 2, task.Quorum, WorkLimits.CopiesMax);
         if (helpersHaveTime && !dispatcher.TryAssign(task, copies, nowUs) && !server.TryQueue(task, isUrgent))
             tasks.Wait(task);
         tasks.WakeBy(task, helpersHaveTime ? task.LeasesEndUs : Math.Min(endUs, nowUs + Dispatcher.RetryUs));
