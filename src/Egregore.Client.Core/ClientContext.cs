@@ -9,8 +9,11 @@ internal sealed class ClientContext
 {
     public ClientContext(IClientPlatform platform, byte[] publicKey, WorldDefinition world, ClientCoreOptions options)
     {
-        (Platform, PublicKey, Self) = (platform, publicKey, PeerId.FromPublicKey(publicKey));
-        (World, Options) = (world, options);
+        Platform = platform;
+        PublicKey = publicKey;
+        Self = PeerId.FromPublicKey(publicKey);
+        World = world;
+        Options = options;
         Motion =
             world.Motion as IMotion
             ?? throw new ArgumentException($"The game {world.Name} has no motion.", nameof(world));
@@ -42,10 +45,10 @@ internal sealed class ClientContext
 
     public CpuBudget Budget { get; } = new();
 
-    /// <inheritdoc cref="ClientCore.Rollback"/>
-    public RollbackClient? Rollback { get; set; }
-
-    public bool IsRollback => Rollback is not null;
+    /// <summary>
+    /// Whether this client simulates the whole room now: it plays a rollback game at full prediction.
+    /// </summary>
+    public bool IsRollback => World.IsRollback && !Options.IsSpectator && Budget.Level == PredictionLevel.Full;
 
     /// <summary>The platform's clock at its latest call.</summary>
     public long NowMs { get; set; }

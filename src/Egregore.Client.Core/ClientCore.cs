@@ -49,11 +49,9 @@ public sealed class ClientCore
         Name = name;
         var context = Context = new ClientContext(platform, publicKey.ToArray(), world, options) { NowMs = nowMs };
         var prediction = new Prediction(context.Self, context.Motion);
-        (Events, _crypto, _neighbours) = (
-            new GameEvents(world),
-            new PlatformCrypto(platform),
-            new NeighbourTable(context)
-        );
+        Events = new GameEvents(world);
+        _crypto = new PlatformCrypto(platform);
+        _neighbours = new NeighbourTable(context);
 
         Server = new ServerSession(context, prediction, name);
         Datagrams = new DatagramLink(context, Server);
@@ -81,21 +79,14 @@ public sealed class ClientCore
 
         if (world.IsRollback && !options.IsSpectator)
         {
-            context.Rollback = _rollback = new RollbackClient(
-                context,
-                Server,
-                prediction,
-                _neighbours,
-                Exchanges,
-                Events
-            );
+            _rollback = new RollbackClient(context, Server, prediction, _neighbours, Exchanges, Events);
         }
-        Inputs = new InputSender(context, Server, Datagrams, prediction);
-        Player = new OwnMotion(context, Server, prediction, Inputs, Exchanges);
-        Player.OtherSeats = Seats = new LocalSeats(this);
+        Inputs = new InputSender(context, Server, Datagrams, prediction, _rollback);
+        Player = new OwnMotion(context, Server, prediction, Inputs, Exchanges, _rollback);
+        Player.OtherSeats = Seats = new LocalSeats(this, _rollback);
         var compression = UncompressedStates.Of(context.Motion);
         Interest = new Interest(context, Server, _neighbours, Network, Datagrams, Inputs, Exchanges, compression);
-        _view = new NeighbourView(context, Server, _neighbours, Exchanges, Player);
+        _view = new NeighbourView(context, Server, _neighbours, Exchanges, Player, _rollback);
         _serverMessages = new ServerMessages(this);
         Cache.Acknowledge = number => Server.Send(Kind.DeltaAck, BitConverter.GetBytes(number));
     }
@@ -222,7 +213,7 @@ public sealed class ClientCore
     public LocalSeats Seats { get; }
 
     /// <summary>The simulation of a rollback room. Null in other games, for spectators, and at lower levels.</summary>
-    public RollbackClient? Rollback => Context.Rollback;
+    public RollbackClient? Rollback => Context.IsRollback ? _rollback : null;
 
     /// <summary>How much this client predicts.</summary>
     public CpuBudget Budget => Context.Budget;
@@ -258,8 +249,12 @@ public sealed class ClientCore
         Server.Listen();
         Server.AskForLevelIfDue();
         Pacer.SendPaced();
-        if (Server.PingIfDue(_view))
+        if (Server.IsPingDue(_view.HaveLinksChanged()))
+        {
+            Server.SendPing(_view.LinkedPlayers());
             SendReports();
+        }
+
         Datagrams.Update();
         Interest.Update();
         Modules.Tick();
@@ -559,7 +554,6 @@ public sealed class ClientCore
             return;
         Rollback?.Stop();
         Budget.Level = level;
-        Context.Rollback = level == PredictionLevel.Full ? _rollback : null;
         if (World.IsRollback && Rollback is not null)
             Cache.BeginRollback(Rollback.Replica);
         else

@@ -20,17 +20,19 @@ public sealed class LocalSeat
     private Welcome? _welcome;
     private long _helloDueMs;
 
-    internal LocalSeat(ClientCore client, string name, byte number, byte attempt)
+    internal LocalSeat(ClientCore client, RollbackClient? rollback, string name, byte number, byte attempt)
     {
-        (_client, Name, _input) = (client, name, new byte[client.Rules.InputSizeBytes]);
+        _client = client;
+        Name = name;
+        _input = new byte[client.Rules.InputSizeBytes];
         _prediction = new Prediction(client.Self.LocalSeat(number), client.Rules)
         {
             Lead = client.Player.Lead,
             Number = number,
             Attempt = attempt,
         };
-        _inputs = new InputSender(client.Context, client.Server, client.Datagrams, _prediction);
-        Motion = new OwnMotion(client.Context, client.Server, _prediction, _inputs, exchanges: null);
+        _inputs = new InputSender(client.Context, client.Server, client.Datagrams, _prediction, rollback: null);
+        Motion = new OwnMotion(client.Context, client.Server, _prediction, _inputs, exchanges: null, rollback);
         Rejoin();
     }
 

@@ -9,11 +9,16 @@ namespace Egregore.Client.Core;
 public sealed class LocalSeats
 {
     private readonly ClientCore _client;
+    private readonly RollbackClient? _rollback;
     private readonly LocalSeat?[] _byNumber = new LocalSeat?[ProtocolLimits.SeatsMax];
     private readonly List<LocalSeat> _joined = [];
     private byte _attempts;
 
-    internal LocalSeats(ClientCore client) => _client = client;
+    internal LocalSeats(ClientCore client, RollbackClient? rollback)
+    {
+        _client = client;
+        _rollback = rollback;
+    }
 
     /// <summary>Raised when the server refuses or removes a seat.</summary>
     public event Action<LocalSeat, Refusal>? Refused;
@@ -35,7 +40,7 @@ public sealed class LocalSeats
             throw new InvalidOperationException("A spectator cannot add a seat. Join as a player.");
         if (index is < 1 or >= ProtocolLimits.SeatsMax || _byNumber[index] is not null)
             throw new InvalidOperationException($"A seat needs a free number from 1 to {ProtocolLimits.SeatsMax - 1}.");
-        return _byNumber[index] = new LocalSeat(_client, PlayerName.Clean(name), (byte)index, ++_attempts);
+        return _byNumber[index] = new LocalSeat(_client, _rollback, PlayerName.Clean(name), (byte)index, ++_attempts);
     }
 
     internal bool Remove(LocalSeat seat)

@@ -15,7 +15,8 @@ internal sealed class InputSender(
     ClientContext context,
     ServerSession server,
     DatagramLink datagrams,
-    Prediction prediction
+    Prediction prediction,
+    RollbackClient? rollback
 )
 {
     // The server reports on a tick within this time.
@@ -50,7 +51,7 @@ internal sealed class InputSender(
 
     private bool IsLive => server.IsLive && !prediction.IsJoining;
 
-    private RollbackClient? Rollback => prediction.Number == 0 ? context.Rollback : null;
+    private RollbackClient? Rollback => context.IsRollback ? rollback : null;
 
     private Kind MessageKind =>
         prediction.Number > 0 ? Kind.Seat

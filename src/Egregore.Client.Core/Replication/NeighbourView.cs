@@ -10,7 +10,8 @@ internal sealed class NeighbourView(
     ServerSession server,
     NeighbourTable neighbours,
     InputExchanges? exchanges,
-    OwnMotion own
+    OwnMotion own,
+    RollbackClient? rollback
 )
 {
     // A game without lag compensation extrapolates other players over at most this long, in milliseconds.
@@ -31,7 +32,7 @@ internal sealed class NeighbourView(
         state = default;
         if (neighbour.Track.IsEmpty)
             return false;
-        var offsetMs = context.Rollback?.DrawnOffsetMs(nowMs) ?? server.OffsetMs - DrawDelayMs(neighbour);
+        var offsetMs = context.IsRollback ? rollback!.DrawnOffsetMs(nowMs) : server.OffsetMs - DrawDelayMs(neighbour);
         position = neighbour.Track.Show(nowMs, offsetMs, out state);
         return true;
     }

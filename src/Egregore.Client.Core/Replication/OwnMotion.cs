@@ -24,6 +24,7 @@ public sealed class OwnMotion
     private readonly Prediction _prediction;
     private readonly InputSender _inputs;
     private readonly InputExchanges? _exchanges;
+    private readonly RollbackClient? _rollback;
     private readonly IMotion _motion;
     private readonly MotionClock _clock;
     private readonly InputQuantizer _quantizer;
@@ -47,12 +48,19 @@ public sealed class OwnMotion
         ServerSession server,
         Prediction prediction,
         InputSender inputs,
-        InputExchanges? exchanges
+        InputExchanges? exchanges,
+        RollbackClient? rollback
     )
     {
-        (_context, _server, _prediction) = (context, server, prediction);
-        (_inputs, _exchanges) = (inputs, exchanges);
-        (_motion, _clock, _latch) = (context.Motion, context.Clock, new InputLatch(context.Motion));
+        _context = context;
+        _server = server;
+        _prediction = prediction;
+        _inputs = inputs;
+        _exchanges = exchanges;
+        _rollback = rollback;
+        _motion = context.Motion;
+        _clock = context.Clock;
+        _latch = new InputLatch(context.Motion);
         if (!context.Options.IsSpectator)
             Predictor.Seats.Add(prediction);
         if (context.World.IsRollback)
@@ -84,7 +92,9 @@ public sealed class OwnMotion
 
     private Predictor Predictor => _context.Cache.Predictor;
 
-    private bool IsReplicaRunning => _context.Rollback is { Replica.Tick: > 0 };
+    private RollbackClient? Rollback => _context.IsRollback ? _rollback : null;
+
+    private bool IsReplicaRunning => Rollback is { Replica.Tick: > 0 };
 
     private bool IsUnpredicted => _context.Budget.Level == PredictionLevel.None;
 
@@ -153,7 +163,7 @@ public sealed class OwnMotion
         if (!isFirst)
             return;
         OtherSeats?.Advance(nowMs);
-        _context.Rollback?.Advance(nowMs, passedMs);
+        Rollback?.Advance(nowMs, passedMs);
         if (!hasTicks)
             return;
         Predictor.ShownMs = (long)(_clock.TimeOf(Tick + 1) - Lead.OffsetMs + _context.SmoothOffsetMs);
@@ -176,7 +186,7 @@ public sealed class OwnMotion
             return ShownPosition.Between(_camera ?? _motion.Position(_prediction.Before), Position, FractionAt(nowMs))
                 + _error;
         }
-        if (_context.Rollback is { } rollback)
+        if (Rollback is { } rollback)
             _trackOffsetMs = rollback.DrawnOffsetMs(nowMs);
         else if (IsUnpredicted)
             _trackOffsetMs = _server.OffsetMs - (_server.RttMs / 2) - _server.PauseMs - _clock.TimeOf(1);
@@ -302,7 +312,7 @@ public sealed class OwnMotion
         var hasMoved = Step(Tick);
 
         // In a rollback room, each heartbeat also acknowledges the server's ticks.
-        var isReleased = (_context.Rollback is null || _prediction.Number > 0) && input.SequenceEqual(released);
+        var isReleased = (Rollback is null || _prediction.Number > 0) && input.SequenceEqual(released);
         var isCatchingUp = Tick <= _catchUpUntilTick;
         if (isCatchingUp || HasInputChanged)
             _prediction.ChangedTick = Tick;

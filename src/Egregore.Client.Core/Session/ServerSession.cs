@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Egregore.Protocol;
 using Egregore.World;
 
@@ -270,31 +271,35 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     /// <summary>A wrong estimate of the server's clock makes inputs late, so the next ping comes sooner.</summary>
     public void DoubtClock() => _isClockInDoubt = true;
 
-    /// <summary>Returns whether it has sent a ping.</summary>
-    public bool PingIfDue(NeighbourView view)
+    /// <param name="haveLinksChanged">Whether the server needs a new list of linked players.</param>
+    public bool IsPingDue(bool haveLinksChanged)
     {
         var intervalMs =
-            view.HaveLinksChanged() ? ViewIntervalMs
+            haveLinksChanged ? ViewIntervalMs
             : _burstLeft > 0 ? BurstIntervalMs
             : _isClockInDoubt ? DoubtIntervalMs
             : PingIntervalMs;
-        if (!IsLive || context.NowMs - _pingAtMs < intervalMs)
-            return false;
+        return IsLive && context.NowMs - _pingAtMs >= intervalMs;
+    }
+
+    /// <param name="linked">The linked players, and the times at which this client draws them.</param>
+    public void SendPing(ImmutableArray<SeenPlayer> linked)
+    {
         // The player's calls run in its own ticks, about half a tick after they are made.
         var viewMs = prediction.Lead.OffsetMs - OffsetMs + (RttMs / 2) + (500.0 / context.Motion.TickRateHz);
         _isClockInDoubt = false;
-        (_pingAtMs, _burstLeft) = (context.NowMs, Math.Max(0, _burstLeft - 1));
+        _pingAtMs = context.NowMs;
+        _burstLeft = Math.Max(0, _burstLeft - 1);
         _isPingOpen = true;
         var ping = new Ping
         {
             Id = ++_ping,
             Sent = (ulong)context.NowMs,
             RttMs = WireRttMs,
-            Linked = view.LinkedPlayers(),
+            Linked = linked,
             ViewMs = (ushort)Math.Clamp(viewMs, 0, ushort.MaxValue),
         };
         Send(Kind.Ping, ping.ToArray());
-        return true;
     }
 
     public void Send(Kind kind, ReadOnlySpan<byte> payload, PeerId target = default) =>
