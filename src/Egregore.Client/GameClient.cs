@@ -217,11 +217,13 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
                 time ?? TimeProvider.System
             );
             if (OperatingSystem.IsBrowser())
+            {
                 await ((BlazorPlatform)client._platform).LoadAsync(
                     http.BaseAddress!,
                     () => (long)client.NowMs,
                     limit.Token
                 );
+            }
             limit.CancelAfter(JoinTimeoutMs);
             await client.EnterAsync(() => limit.CancelAfter(JoinTimeoutMs), limit.Token);
             return client;

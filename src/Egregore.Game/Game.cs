@@ -184,7 +184,7 @@ public abstract partial class Game : GameSystem
         {
             if ((_motion ??= Motion) is Still)
                 throw new InvalidOperationException("OnTick needs a Motion. Without one, use [Reducer(EveryMs = 50)].");
-            world.Lifecycle(Simulation.TickName, Hooks.OnTick);
+            world.Lifecycle(EngineNames.Tick, Hooks.OnTick);
         }
 
         world.Zones(ZoneCells);
@@ -235,7 +235,7 @@ public abstract partial class Game : GameSystem
         if (problem is not null)
             throw new InvalidOperationException($"Netcode.Rollback {problem}.");
         world.IsRollback = true;
-        world.Lifecycle(Simulation.TickName, Hooks.OnTick);
+        world.Lifecycle(EngineNames.Tick, Hooks.OnTick);
         if (!Role.IsClient)
             world.SystemTable(MatchJournal.TableName, static (MatchPart part) => part.Index);
     }

@@ -12,6 +12,6 @@ public static class GameDefinition
         /// <summary>Collects the tables, reducers, queries and motion of a game and of its modules.</summary>
         /// <exception cref="ArgumentException">A module or a name is invalid, or a name is used twice.</exception>
         public static WorldDefinition Of(Game game, WorldOptions? options = null) =>
-            WorldDefinition.Create(game.Name, game.Version, game.Define, options);
+            WorldBuilder.Define(game.Name, game.Version, game.Define, options);
     }
 }

@@ -457,7 +457,7 @@ internal sealed class WorldParts
     public ModuleAccess ForModules { get; }
 
     private static bool HasFastLoops(WorldDefinition definition) =>
-        definition.Reducers.Any(one => one.EveryMs is > 0 and < 1_000 || one.Name == Simulation.TickName);
+        definition.Reducers.Any(one => one.EveryMs is > 0 and < 1_000 || one.Name == EngineNames.Tick);
 
     private static WorldLoopOptions LoopOptionsOf(WorldSettings settings)
     {

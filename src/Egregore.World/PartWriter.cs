@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace Egregore.World.Journal;
+namespace Egregore.World;
 
 /// <summary>Writes a snapshot part: little-endian integers, length-prefixed strings and raw bytes.</summary>
 internal sealed class PartWriter

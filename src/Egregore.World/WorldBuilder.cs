@@ -8,12 +8,6 @@ namespace Egregore.World;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WorldBuilder
 {
-    internal const string ConnectName = "$connect";
-    internal const string DisconnectName = "$disconnect";
-    internal const string RankedNamesName = "$names";
-
-    /// <summary>Runs in place of a <see cref="DisconnectName"/> that has failed.</summary>
-    internal const string ForgetName = "$forget";
     private const string ScheduledName = "$scheduled";
 
     private readonly List<TableDefinition> _tables = [];
@@ -225,10 +219,10 @@ public sealed class WorldBuilder
     public bool HasReducer(string name) => _reducers.Exists(reducer => reducer.Name == name);
 
     /// <summary>Runs when a peer opens a new session; a rejection refuses the session.</summary>
-    internal void OnConnect(Action<ReducerContext> body) => Lifecycle(ConnectName, body);
+    internal void OnConnect(Action<ReducerContext> body) => Lifecycle(EngineNames.Connect, body);
 
     /// <summary>Runs when a session ends permanently (after its resume window).</summary>
-    internal void OnDisconnect(Action<ReducerContext> body) => Lifecycle(DisconnectName, body);
+    internal void OnDisconnect(Action<ReducerContext> body) => Lifecycle(EngineNames.Disconnect, body);
 
     /// <summary>Registers a reducer that only the server starts. Its name begins with <c>$</c>.</summary>
     internal void Lifecycle(string name, Action<ReducerContext> body) => Add(new LifecycleReducer(name, body));
@@ -261,7 +255,7 @@ public sealed class WorldBuilder
 
     /// <summary>Completes the tables' extensions. Call it after <see cref="Motion"/>.</summary>
     internal void CompleteExtensions(IReadOnlyList<object>? modules) =>
-        _tables.ForEach(table => table.Extension?.Complete(this, _motion!, modules));
+        _tables.ForEach(table => (table.Extension as IRegisteringExtension)?.Complete(this, _motion!, modules));
 
     /// <summary>Whether the world is divided into zones.</summary>
     public bool HasZones => _zoneCells > 0;
@@ -285,30 +279,28 @@ public sealed class WorldBuilder
 
     internal IReadOnlyList<object> Modules { get; set; } = [];
 
-    internal static void CheckName(string name, string kind)
+    /// <summary>Collects everything that <paramref name="define"/> registers.</summary>
+    /// <exception cref="ArgumentException">A name is invalid, or is used twice.</exception>
+    internal static WorldDefinition Define(
+        string name,
+        int version,
+        Action<WorldBuilder> define,
+        WorldOptions? options = null
+    )
     {
-        var good = name.Length is > 0 and <= 48;
-        foreach (var c in name)
-        {
-            good &= c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-' or '_';
-        }
-        if (!good)
-        {
-            throw new ArgumentException(
-                $"'{name}' is no {kind} name: lower-case letters, digits, - and _, at most 48.",
-                nameof(name)
-            );
-        }
+        var builder = new WorldBuilder(options ?? new WorldOptions());
+        define(builder);
+        return builder.Build(name, version);
     }
 
     internal WorldDefinition Build(string name, int version)
     {
         if (
             _reducers.Find(reducer => reducer.Role is not null) is { } guarded
-            && !_tables.Exists(table => table.Name == StoredAccounts.TableName)
+            && !_tables.Exists(table => table.Name == PlayerAccount.TableName)
         )
         {
-            throw new ArgumentException($"The reducer {guarded.Name} requires a role: {StoredAccounts.Missing}.");
+            throw new ArgumentException($"The reducer {guarded.Name} requires a role: {PlayerAccount.Missing}.");
         }
         AddKeyCounters("$keys", isDurable: true);
         AddKeyCounters("$memory_keys", isDurable: false);
@@ -389,7 +381,7 @@ public sealed class WorldBuilder
         _tables.ForEach(table => table.IsDurable = table.IsShared || table == Scheduled);
         _reducers.Clear();
         _zoneCells = 0;
-        AddSystemTable(RankedNamesName, static (RankedName row) => new PeerId(row.High, row.Low));
+        AddSystemTable(EngineNames.RankedNames, static (RankedName row) => new PeerId(row.High, row.Low));
     }
 
     private TableDefinition<TRow, TKey> AddSystemTable<TRow, TKey>(string name, Func<TRow, TKey> key)
@@ -421,7 +413,7 @@ public sealed class WorldBuilder
     /// <summary>A page has tables, reducers and queries in one object, so two owners cannot share a name.</summary>
     private void Claim(string name, string kind)
     {
-        CheckName(name, kind);
+        EngineNames.Check(name, kind);
         foreach (var other in _names)
         {
             if (other.Name == name && (other.Kind == kind || other.Owner != Owner))

@@ -10,6 +10,9 @@ namespace Egregore.World;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WorldDefinition
 {
+    /// <summary>The index of <see cref="PlayerCalls"/> by player.</summary>
+    internal const string PlayerCallsIndex = "player";
+
     private readonly Dictionary<string, ReducerDefinition> _reducers = new(StringComparer.Ordinal);
 #if NET9_0_OR_GREATER
     private readonly Dictionary<string, ReducerDefinition>.AlternateLookup<ReadOnlySpan<char>> _reducersBySpan;
@@ -43,8 +46,8 @@ public sealed class WorldDefinition
 #else
         _reducersBySpan = new(_reducers);
 #endif
-        OnConnect = _reducers.GetValueOrDefault(WorldBuilder.ConnectName);
-        OnDisconnect = _reducers.GetValueOrDefault(WorldBuilder.DisconnectName);
+        OnConnect = _reducers.GetValueOrDefault(EngineNames.Connect);
+        OnDisconnect = _reducers.GetValueOrDefault(EngineNames.Disconnect);
     }
 
     /// <summary>The game's name.</summary>
@@ -147,26 +150,12 @@ public sealed class WorldDefinition
     /// <summary>Players who went to other zones or came from them; only the server of a zone has it.</summary>
     internal TableDefinition<MovedPlayer, PeerId>? Moved { get; private init; }
 
-    /// <summary>Null without zones, and on a client.</summary>
+    /// <summary>The scheduled calls whose home is a player. Null without zones, and on a client.</summary>
     internal TableDefinition<PlayerCall, ScheduledId>? PlayerCalls { get; private init; }
 
     internal ReducerDefinition? OnConnect { get; }
 
     internal ReducerDefinition? OnDisconnect { get; }
-
-    /// <summary>Collects everything that <paramref name="define"/> registers.</summary>
-    /// <exception cref="ArgumentException">A name is invalid, or is used twice.</exception>
-    internal static WorldDefinition Create(
-        string name,
-        int version,
-        Action<WorldBuilder> define,
-        WorldOptions? options = null
-    )
-    {
-        var builder = new WorldBuilder(options ?? new WorldOptions());
-        define(builder);
-        return builder.Build(name, version);
-    }
 
     /// <summary>Returns this definition with the server-only tables added.</summary>
     internal WorldDefinition ForServer()
@@ -184,7 +173,16 @@ public sealed class WorldDefinition
         {
             IsSystem = true,
         };
-        var playerCalls = Zones.PlayerCalls.Define(AllTables.Length + 1, Scheduled.Codec);
+        var playerCalls = new TableDefinition<PlayerCall, ScheduledId>(
+            "$player_calls",
+            AllTables.Length + 1,
+            static call => new ScheduledId(call.At, call.Id),
+            Scheduled.Codec
+        )
+        {
+            IsSystem = true,
+        };
+        playerCalls.Index(PlayerCallsIndex, static call => new PeerId(call.High, call.Low));
         return new(Name, Version, [.. AllTables, moved, playerCalls], Reducers, Scheduled, Motion, Options)
         {
             Queries = Queries,

@@ -16,6 +16,7 @@ public sealed class LayerTests
     [InlineData("Egregore.Server.Core", "Leaving", "Zones Calling Joining")]
     [InlineData("Egregore.Server.Core", "Zones", "Calling Joining")]
     [InlineData("Egregore.Server.Core", "Calling", "Joining")]
+    [InlineData("Egregore.World", "Replication Journal", "Transactor Client")]
     [InlineData("Egregore.Server", "Sqlite Transport Identity Takeovers", "Sockets Operations.NodeAgent")]
     [InlineData("Egregore.Content", Generators, "Sharing.Node Store Studio Agents ContentModule")]
     [InlineData("Egregore.Content", "Sharing Contests Kernels", Generators + " Store Studio Agents ContentModule")]
@@ -29,6 +30,24 @@ public sealed class LayerTests
         var users = UsersOf(project, NamesIn(project, above));
 
         Assert.DoesNotContain(users, user => lower.Any(name => IsIn(user, name)));
+    }
+
+    /// <summary>Tables and reducers are in the namespace of games, so their names are given in full.</summary>
+    [Fact]
+    public void Tables_and_reducers_do_not_use_the_layers_that_attach_to_them()
+    {
+        const string project = "Egregore.World";
+        string[] core =
+        [
+            .. NamesIn(project, "Table TableDefinition TableDefinition`2 ReducerDefinition WorldDefinition ReadLog"),
+            typeof(Table<,>).FullName!,
+            typeof(Database).FullName!,
+            typeof(ReducerContext).FullName!,
+            typeof(StepContext).FullName!,
+        ];
+        var above = NamesIn(project, "Replication Zones Journal Client Rollback Transactor Simulation WorldBuilder");
+
+        Assert.DoesNotContain(UsersOf(project, above), user => core.Any(name => IsIn(user, name)));
     }
 
     [Theory]

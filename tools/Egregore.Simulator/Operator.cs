@@ -87,7 +87,11 @@ internal sealed class Operator(TestWorld world, Ledger ledger, RunLog log)
     {
         var running = (MatrixGame)world.NewGame();
         var other = new MatrixGame { Features = running.Features, Release = running.Release == 1 ? 2 : 1 };
-        var plan = SchemaPlan.Preview(GameBounds.Define(other, world.Options.Server), world.Journal(""), isInUse: true);
+        var plan = WorldRecovery.Preview(
+            GameBounds.Define(other, world.Options.Server),
+            world.Journal(""),
+            isInUse: true
+        );
         if (plan.IsRefused != other.Release < running.Release)
             log.Fail(new(Property.Replay, "a dry run has the wrong verdict", string.Join('\n', plan.Preview())));
     }

@@ -12,7 +12,7 @@ namespace Egregore.Physics;
 /// from the tables and the motion, and nothing from the <see cref="PhysicsModule"/>.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class BodyTable : ITableExtension
+public abstract class BodyTable : IRegisteringExtension
 {
     public const string MoveReducer = "$move_bodies";
     public const string ContactReducer = "$body_contact";

@@ -164,7 +164,7 @@ public static class JointTables
         where TKey : notnull => table.Extension = new JointTable(table, row => jointOf((TRow)row));
 }
 
-internal sealed class JointTable(TableDefinition table, Func<object, Joint> jointOf) : ITableExtension
+internal sealed class JointTable(TableDefinition table, Func<object, Joint> jointOf) : IRegisteringExtension
 {
     private const int JointsMax = 1_024;
 

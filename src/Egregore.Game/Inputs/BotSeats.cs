@@ -79,7 +79,7 @@ public static class BotSeats
         RuleOf(ctx);
         if (Find(ctx.Db, ctx.Sender) is { IsStandIn: false } row)
             return !row.IsLeaving;
-        if (ctx.Running?.Name != WorldBuilder.DisconnectName || GameSystem.IsSpectator(ctx.Sender))
+        if (ctx.Running?.Name != EngineNames.Disconnect || GameSystem.IsSpectator(ctx.Sender))
             throw new InvalidOperationException("Call ctx.KeepAsBot only in OnLeave. Elsewhere, use ctx.AddBot.");
         if (ctx.Bots().Length >= CountMax)
             return false;
@@ -158,7 +158,7 @@ public static class BotSeats
         Span<byte> input
     )
     {
-        if (rows.Simulation?.Bots is not { } bots)
+        if (rows.SimulationState is not Simulation { Bots: { } bots })
             return false;
         var avatars = new Avatars(rows.Definition.Motion);
         foreach (var (player, state) in states)

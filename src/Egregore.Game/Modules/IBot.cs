@@ -82,8 +82,8 @@ public static class BotRules
     public static string NameOf(Database db, PeerId player) => StoredNames.NameOf(db, player);
 
     /// <summary>Runs <c>OnJoin</c> of the modules and of the game for the sender, in this transaction.</summary>
-    public static void Join(ReducerContext ctx) => ctx.Run(new ReducerCall(WorldBuilder.ConnectName, default));
+    public static void Join(ReducerContext ctx) => ctx.Run(new ReducerCall(EngineNames.Connect, default));
 
     /// <summary>Runs <c>OnLeave</c> of the game and of the modules for the sender, in this transaction.</summary>
-    public static void Leave(ReducerContext ctx) => ctx.Run(new ReducerCall(WorldBuilder.DisconnectName, default));
+    public static void Leave(ReducerContext ctx) => ctx.Run(new ReducerCall(EngineNames.Disconnect, default));
 }

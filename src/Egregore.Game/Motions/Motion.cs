@@ -161,7 +161,7 @@ public abstract class Motion<
     protected Motion<TState, TInput> InRunningGame(out StepContext step)
     {
         var ctx = ReducerContext.Current;
-        step = new(ctx.Db, ctx.Sender, ctx.WorldTimeMs) { Avatars = IsFlat ? ctx.Db.Simulation?.Avatars : null };
+        step = new(ctx.Db, ctx.Sender, ctx.WorldTimeMs) { Avatars = IsFlat ? ctx.Db.SimulationState?.Avatars : null };
         var rateHz = ctx.Db.Definition.Motion!.TickRateHz;
         var motion = _atOtherRate ?? this;
         if (motion._tickRateHz == rateHz)

@@ -28,7 +28,7 @@ internal static class Presence
             return null;
         });
         world.Lifecycle(MarkName, ctx => Drops(ctx.Db).Put(new KeptDrop { Player = RefOf(ctx.Sender) }));
-        world.Lifecycle(WorldBuilder.ForgetName, Forget);
+        world.Lifecycle(EngineNames.Forget, Forget);
     }
 
     public static Table<KeptSpectator, PeerId> Spectators(Database world) => world.Table<KeptSpectator, PeerId>();
@@ -48,7 +48,7 @@ internal static class Presence
         );
 
     public static void MarkDropped(Transactor transactor, PeerId player, bool isDropped, long nowMs) =>
-        transactor.Run(new ReducerCall(isDropped ? MarkName : WorldBuilder.ForgetName, default), player, nowMs);
+        transactor.Run(new ReducerCall(isDropped ? MarkName : EngineNames.Forget, default), player, nowMs);
 
     /// <summary>Deletes the sender's rows.</summary>
     public static void Forget(ReducerContext ctx)

@@ -114,7 +114,7 @@ public static class Sanctions
         if (ctx.IsPrediction)
             return false;
         // Only the player's own zone has the row.
-        ctx.Db.GuardPlayer?.Invoke(player);
+        ctx.Db.Partition?.RequireOwn(player);
         return ctx.Db.Table<TRow, PeerId>().Delete(player);
     }
 

@@ -124,7 +124,7 @@ internal static class StoredNames
     private static PeerId IdOf(KeptName name) => PeerId.TryParse(name.Player, out var id) ? id : default;
 
     private static bool CanMentionPlayers(TableDefinition table) =>
-        table is { IsSystem: false, LoadsOnDemand: false, HasPlayers: true, Name: not StoredAccounts.TableName };
+        table is { IsSystem: false, LoadsOnDemand: false, HasPlayers: true, Name: not PlayerAccount.TableName };
 
     /// <summary>Searches the encoded rows, which finds ids in structs and lists too.</summary>
     private static void RemoveMentioned(Table table, HashSet<PeerId> players)

@@ -114,8 +114,8 @@ public static class Saves
         ScheduledCall[] calls = [.. room.Table(scheduled).Rows.Where(call => !call.Reducer.StartsWith('$'))];
         TableImage[] images =
         [
-            new TableImage<ScheduledCall, ScheduledId>(scheduled, calls),
-            .. room.DurableImages().Where(rows => IsSaved(rows.Definition)),
+            scheduled.ImageOf(calls),
+            .. room.DurableImages().Where(rows => IsSaved(room.Find(rows.TableId)!.Definition)),
         ];
         var job = SnapshotJob.OfRows(room.Definition, images, new RetainedTables(), transaction, worldTimeMs);
         var image = new PartWriter();
@@ -182,7 +182,7 @@ public static class Saves
         }
 
         ctx.Db.AllowChanges(ctx.Db.Changes.Count - changesBefore);
-        ctx.Db.Simulation?.Recorder?.OnLoaded();
+        ctx.Db.SimulationState?.OnLoaded();
     }
 
     private static bool IsSaved(TableDefinition table) =>

@@ -31,8 +31,8 @@ internal sealed partial class GameLogWriter(string world, ILogger log, TimeProvi
     public static string? HookOf(string? reducer) =>
         reducer switch
         {
-            WorldBuilder.ConnectName => "OnJoin",
-            WorldBuilder.DisconnectName => "OnLeave",
+            EngineNames.Connect => "OnJoin",
+            EngineNames.Disconnect => "OnLeave",
             Game.CreateName => "OnCreate",
             Game.ChatName => "OnChat",
             Presence.DropName => "OnDrop",

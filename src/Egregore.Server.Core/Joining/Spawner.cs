@@ -41,7 +41,7 @@ internal sealed class Spawner(Transactor transactor, Seating seating, BotSeating
             }
             else if (TrySpawn(peer, old: null) is not null)
             {
-                transactor.Rebuild("OnJoin", new ReducerCall(WorldBuilder.ConnectName, default), peer, nowMs);
+                transactor.Rebuild("OnJoin", new ReducerCall(EngineNames.Connect, default), peer, nowMs);
                 transactor.Simulation.Avatars.Remove(peer);
             }
         }

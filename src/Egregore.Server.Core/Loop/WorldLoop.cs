@@ -236,7 +236,7 @@ internal sealed class WorldLoop : IDisposable
         // No call is answered: clients repeat them to the next instance of the world.
         _writer.ThrowIfFaulted();
         // Whether a failed group can be undone depends on whether its shared changes have failed too.
-        var shared = (SharedLink?)_transactor.Db.Shared;
+        var shared = (SharedLink?)_transactor.Shared;
         if (
             _written is { } written
             && (written.Commit.Failure is null || shared?.IsPending(shared.OldestWritten) != true)

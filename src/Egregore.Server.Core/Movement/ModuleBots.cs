@@ -65,7 +65,7 @@ internal sealed class ModuleBots(
             : transactor.Calls.RunAsPlayer(call, bot.Id, time.NowMs());
 
     private void Rejoin(BotSeat bot) =>
-        transactor.Rebuild("OnJoin", new ReducerCall(WorldBuilder.ConnectName, default), bot.Id, time.NowMs());
+        transactor.Rebuild("OnJoin", new ReducerCall(EngineNames.Connect, default), bot.Id, time.NowMs());
 
     private Position PositionOf(Seat seat) => transactor.Definition.Motion!.Position(seat.State);
 

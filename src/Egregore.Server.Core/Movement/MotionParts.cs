@@ -37,7 +37,7 @@ internal sealed class MotionParts
         simulation.Tick = settings.Clock.TickAt(time.NowMs());
         simulation.StepFailed = exception => log.RuleFailed("the motion's step", exception);
 
-        Bodies = new SeatBodies(settings, ModuleBotsMax + botSeats, transactor.Db, services.Random, log, time);
+        Bodies = new SeatBodies(settings, ModuleBotsMax + botSeats, transactor.Simulation, services.Random, log, time);
         Positions = new PositionStore(settings, transactor);
         var changes = new SeatChanges(settings.Motion, Bodies, Positions, time);
         Moderation = new Moderation(transactor, sessions, services.Reputation, Bodies, changes, kicks, suspects);

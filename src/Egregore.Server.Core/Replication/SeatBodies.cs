@@ -16,7 +16,7 @@ internal sealed class SeatBodies
     private const int BusyMs = 1_100;
 
     private readonly IMotion _motion;
-    private readonly Database _db;
+    private readonly Simulation _simulation;
     private readonly WorldLog _log;
     private readonly TimeProvider _time;
     private readonly VisibilityRule? _visibility;
@@ -28,21 +28,21 @@ internal sealed class SeatBodies
 
     /// <param name="settings">The world's.</param>
     /// <param name="botsMax">The most bots that it has at a time.</param>
-    /// <param name="db">What the game's visibility rule reads.</param>
+    /// <param name="simulation">Has the tables that the game's visibility rule reads.</param>
     /// <param name="random">Draws the <see cref="Id"/>.</param>
     /// <param name="log">Gets the exceptions of that rule.</param>
     /// <param name="time">The clock.</param>
     public SeatBodies(
         WorldSettings settings,
         int botsMax,
-        Database db,
+        Simulation simulation,
         RandomSource random,
         WorldLog log,
         TimeProvider time
     )
     {
         _motion = settings.Motion;
-        _db = db;
+        _simulation = simulation;
         _log = log;
         _time = time;
         _visibility = settings.Game.ActiveVisibility;
@@ -157,7 +157,7 @@ internal sealed class SeatBodies
     public bool IsReleased(Seat seat)
     {
         Span<byte> released = stackalloc byte[_motion.InputSizeBytes];
-        _db.Simulation!.Release(seat.State, released);
+        _simulation.Release(seat.State, released);
         return seat.State.AsSpan().EndsWith(released);
     }
 
@@ -186,10 +186,10 @@ internal sealed class SeatBodies
             return false;
         if (_visibility is null)
             return true;
-        var outer = ReducerContext.Enter(_db.Reading);
+        var outer = ReducerContext.Enter(_simulation.Db.Reading);
         try
         {
-            using var scope = _db.Meter.BeginShort(_visibilityThrottle);
+            using var scope = _simulation.Db.Meter.BeginShort(_visibilityThrottle);
             return _visibility(viewer.Id, PositionOf(viewer), target.Id, PositionOf(target));
         }
         // A bug in the game must neither stop the world nor reveal a player.

@@ -88,6 +88,6 @@ internal sealed class RoomStatus(Simulation simulation, RoomState room, SessionT
     /// <summary>Leaves out accounts, which are stored before <c>OnCreate</c> runs.</summary>
     private bool HasRows() =>
         Array.Exists(simulation.Db.Tables.ToArray(), table =>
-            table is { Count: > 0, Definition: { IsDurable: true, Name: not StoredAccounts.TableName } }
+            table is { Count: > 0, Definition: { IsDurable: true, Name: not PlayerAccount.TableName } }
         );
 }

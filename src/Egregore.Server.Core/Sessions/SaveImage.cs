@@ -57,7 +57,7 @@ internal sealed class SaveImage
         var (db, scheduled) = (_transactor.Db, _transactor.Definition.Scheduled);
         // The room runs before the order arrives, and also if the game rejects it.
         db.Table<KeptRoom, int>().ApplyRow(0, new KeptRoom { Reason = "", IsCopy = true });
-        var images = Array.FindAll(db.DurableImages(), image => image.Definition != scheduled);
+        var images = Array.FindAll(db.DurableImages(), image => image.TableId != scheduled.Id);
         SnapshotJob
             .OfRows(db.Definition, images, _transactor.Journal.Retained, _transactor.Transaction, nowMs)
             .WriteAll(journal);

@@ -1,7 +1,6 @@
 using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Journal;
-using Egregore.World.Shared;
 
 namespace Egregore.Server.Core.Shared;
 
@@ -74,7 +73,7 @@ internal sealed class SharedLink : ISharedTables
             ? null
             : new LeaderboardRefresher(shared, this, transactor);
         Names = transactor.Db.Find(StoredNames.ListsName) is null ? null : new NameSharing(shared, this, transactor);
-        transactor.Db.Shared = this;
+        transactor.Shared = this;
     }
 
     public SharedMirror Mirror { get; }
@@ -352,7 +351,7 @@ internal sealed class SharedLink : ISharedTables
     private void CheckChanges()
     {
         var db = _rows.Db;
-        db.RecordOrCheckSharedChanges(_scratch);
+        RecordedReads.RecordOrCheckSharedChanges(db, _scratch);
         db.Reads = null;
         if (Rooms.IsCopy(_transactor.Db))
             CheckCopy(db.Changes);

@@ -22,7 +22,7 @@ internal sealed class WorldHealth(string name, WorldLoop loop, ReducerContext co
             var activity = context.Running?.Name switch
             {
                 null => "outside any reducer",
-                Simulation.TickName => "in OnTick",
+                EngineNames.Tick => "in OnTick",
                 var reducer => $"in {GameLogWriter.HookOf(reducer) ?? $"reducer {reducer}"}",
             };
             if (Interlocked.Exchange(ref _loggedIterationMs, iterationMs) != iterationMs)

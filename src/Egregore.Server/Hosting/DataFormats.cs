@@ -24,7 +24,7 @@ internal static class DataFormats
         {
             using var journal = new SqliteJournalStore(path, new() { Access = JournalAccess.ReadOffline });
             if (journal.Snapshots() is [var newest, ..])
-                _ = SnapshotReader.TryReadHeader(journal.ReadSnapshot(newest).FirstOrDefault().Span, out _);
+                _ = StoredSnapshotReader.TryReadHeader(journal.ReadSnapshot(newest).FirstOrDefault().Span, out _);
         });
         SqliteSharedStore.CheckFolder(SqliteSharedStore.FolderIn(options.DataFolder));
         foreach (var format in modules.Append(ConsoleDatabase.Format).Append(s_shared))

@@ -59,7 +59,7 @@ internal sealed class OfflineMigration : IDisposable
         foreach (var (world, store) in journals)
         {
             using (store)
-                plans.Add((TitleOf(world), SchemaPlan.Preview(definition, store)));
+                plans.Add((TitleOf(world), WorldRecovery.Preview(definition, store)));
         }
 
         return plans;

@@ -39,7 +39,7 @@ internal sealed partial class RoomSchemas(Game game, GameFiles files, ServerOpti
             try
             {
                 using var store = new SqliteJournalStore(journal, new SqliteJournalOptions { Access = access });
-                if (SchemaPlan.Preview(definition, store) is { IsRefused: true } plan)
+                if (WorldRecovery.Preview(definition, store) is { IsRefused: true } plan)
                     refused.Add((folder, plan));
             }
             catch (JournalStoreException exception) when (exception.IsOtherFormat)
@@ -63,7 +63,7 @@ internal sealed partial class RoomSchemas(Game game, GameFiles files, ServerOpti
         var more = refused.Count > ListedMax ? $" and {refused.Count - ListedMax} more" : "";
         var world = $"these rooms or zones in {rooms}: {names}{more}";
         var steps = refused.SelectMany(room => room.Plan.Steps);
-        if (SchemaPlan.Preview(definition, main) is { IsRefused: true } own)
+        if (WorldRecovery.Preview(definition, main) is { IsRefused: true } own)
             (world, steps) = ($"its world, nor {world}", own.Steps.Concat(steps));
         // Rooms differ in their numbers of rows and calls, but need the same change.
         throw new SchemaPlan([.. steps.DistinctBy(step => (step.Table, Counts().Replace(step.Text, "")))]).ToException(

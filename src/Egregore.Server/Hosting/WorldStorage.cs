@@ -26,7 +26,7 @@ internal static class WorldStorage
         var definition = services.GetRequiredService<WorldDefinition>();
         using var main = new SqliteJournalStore(options.JournalPath, new() { Access = JournalAccess.Read });
         services.GetRequiredService<RoomSchemas>().Check(definition, main, JournalAccess.Read);
-        if (SchemaPlan.Preview(definition, main, isInUse: true) is { IsRefused: true } plan)
+        if (WorldRecovery.Preview(definition, main, isInUse: true) is { IsRefused: true } plan)
             throw plan.ToException("its world");
         using var tables = new SqliteSharedStore(SqliteSharedStore.FolderIn(options.DataFolder), isReadOnly: true);
         var game = (Game)Activator.CreateInstance(services.GetRequiredService<Game>().GetType())!;
@@ -49,7 +49,7 @@ internal static class WorldStorage
         {
             services.GetRequiredService<RoomSchemas>().Check(definition, store, JournalAccess.ReadOffline);
             // The shared tables adopt the new schema first.
-            if (shared.Data is not null && SchemaPlan.Preview(definition, store) is { IsRefused: true } plan)
+            if (shared.Data is not null && WorldRecovery.Preview(definition, store) is { IsRefused: true } plan)
                 throw plan.ToException("its world");
         }
 

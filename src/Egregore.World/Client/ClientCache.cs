@@ -41,7 +41,7 @@ public sealed class ClientCache
         foreach (var table in Db.Tables)
         {
             table.Known = CellRange.None;
-            _watches[table.Definition.Ordinal] = table.CreateWatch();
+            _watches[table.Definition.Ordinal] = new TableWatch(table);
         }
     }
 
@@ -104,7 +104,7 @@ public sealed class ClientCache
     /// </summary>
     public byte[] Layouts()
     {
-        var writer = new Journal.PartWriter();
+        var writer = new PartWriter();
         _deltas.WriteLayouts(writer);
         return writer.Written.ToArray();
     }
@@ -117,12 +117,16 @@ public sealed class ClientCache
         foreach (var table in Db.Tables)
             table.Known = table.Definition.IsSimulated ? CellRange.All : table.Known;
         _replica = replica ?? new Replica(Db, _self) { Failed = OnReplicaFailed, Seats = Predictor.Seats };
-        Db.Simulation = _replica.Simulation;
+        Db.SimulationState = _replica.Simulation;
         return _replica;
     }
 
     /// <summary>Takes them back. The server's next delta replaces the replica's rows.</summary>
-    public void EndRollback() => (_replica, Db.Simulation) = (null, Simulation);
+    public void EndRollback()
+    {
+        _replica = null;
+        Db.SimulationState = Simulation;
+    }
 
     /// <summary>Notifies the watchers of the changes since the last call.</summary>
     /// <param name="smoothTimeMs">See <see cref="SmoothTimeMs"/>.</param>
@@ -154,13 +158,12 @@ public sealed class ClientCache
     /// </summary>
     public void Watch<TRow, TKey>(TableDefinition<TRow, TKey> table, Action<TRow?, TRow?> changed)
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull => ((TableWatch<TRow, TKey>)_watches[table.Ordinal]).Add(changed);
+        where TKey : notnull => _watches[table.Ordinal].Add(changed);
 
     /// <summary>Watches a table that <see cref="Database.Table{TRow, TKey}()"/> finds by its types.</summary>
     public void Watch<TRow, TKey>(Action<TRow?, TRow?> changed)
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull =>
-        ((TableWatch<TRow, TKey>)_watches[Db.Table<TRow, TKey>().Definition.Ordinal]).Add(changed);
+        where TKey : notnull => _watches[Db.Table<TRow, TKey>().Definition.Ordinal].Add(changed);
 
     /// <summary>Watches a table whose types the caller does not know.</summary>
     /// <param name="table">A table of the cache's world definition.</param>

@@ -187,7 +187,7 @@ internal readonly ref struct RecordView
     public ReadOnlySpan<byte> Arguments =>
         _body.Slice(JournalFormat.BodyHeaderBytes + _body[1], BinaryPrimitives.ReadInt32LittleEndian(_body[60..]));
 
-    /// <summary>What the reducer read outside of durable tables, for <see cref="ReadLog.Load"/>.</summary>
+    /// <summary>What the reducer read outside of durable tables, for <see cref="RecordedReads.Load"/>.</summary>
     public ReadOnlySpan<byte> Reads =>
         _body[(JournalFormat.BodyHeaderBytes + _body[1] + Arguments.Length)..(_statesAt - KeyBytesOf(_body))];
 

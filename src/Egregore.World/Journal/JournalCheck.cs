@@ -13,7 +13,7 @@ public static class JournalCheck
     public static JournalDamage? FindDamage(IJournalStore store)
     {
         var loading = new WorldRecovery.Loading(
-            WorldDefinition.Create("none", 1, _ => { }),
+            WorldBuilder.Define("none", 1, _ => { }),
             store,
             new RecoveryOptions { DropRemovedTables = true }
         );
@@ -27,7 +27,7 @@ public static class JournalCheck
         store
             .Snapshots()
             .Select(number =>
-                SnapshotReader.TryReadHeader(store.ReadSnapshot(number).FirstOrDefault().Span, out var header)
+                StoredSnapshotReader.TryReadHeader(store.ReadSnapshot(number).FirstOrDefault().Span, out var header)
                     ? header!.WorldTimeMs
                     : long.MaxValue
             )

@@ -197,7 +197,7 @@ internal readonly ref struct TransactionRecord
     public required long WorldTimeMs { get; init; }
 
     /// <summary>
-    /// The reads, as encoded by <see cref="ReadLog.Write"/>; empty if the reducer read only durable tables.
+    /// The reads, as encoded by <see cref="RecordedReads.Write"/>; empty if the reducer read only durable tables.
     /// </summary>
     public ReadOnlySpan<byte> Reads { get; init; }
 

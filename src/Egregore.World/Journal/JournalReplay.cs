@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Egregore.World.Journal;
+using Egregore.World.Zones;
 
 namespace Egregore.World;
 
@@ -108,6 +109,8 @@ public static class JournalReplay
         {
             _simulation = new Simulation(new Database(start.Definition), new TransactorOptions());
             Db.CopyFrom(start);
+            if (Db.Definition.ZoneCells > 0)
+                Db.Partition = new ReplayedPartition(Db);
             // These calls have succeeded once. Allocations vary with the JIT, and steps with the state of caches.
             var budget = Db.Meter.Budget;
             Db.Meter.Budget = budget with { StepsMax = 2 * budget.StepsMax, BytesMax = 4 * budget.BytesMax };
@@ -128,9 +131,9 @@ public static class JournalReplay
                 return;
             }
             var name = System.Text.Encoding.UTF8.GetString(record.Reducer);
-            ReadLog.Load(record.Reads, Db);
+            RecordedReads.Load(record.Reads, Db);
             var problem = Execute(record, name);
-            ReadLog.Load(default, Db);
+            RecordedReads.Load(default, Db);
             if (problem is null)
             {
                 return;
@@ -179,7 +182,7 @@ public static class JournalReplay
                 );
                 if (
                     _group.LastChanges.SequenceEqual(record.Changes)
-                    && (!_hasSharedTables || Db.RecordOrCheckSharedChanges(_scratch))
+                    && (!_hasSharedTables || RecordedReads.RecordOrCheckSharedChanges(Db, _scratch))
                 )
                 {
                     _simulation.Commit();

@@ -34,7 +34,7 @@ internal sealed class LayoutComparison(string table)
     {
         // A table that loads on demand also stores the keys of its indexes.
         var comparison = new LayoutComparison(table.Name) { HasRecordKeys = table.LoadsOnDemand };
-        return comparison.Begin(old, table.Layout, isCall: false).Finish();
+        return comparison.Begin(old, table.Layout(), isCall: false).Finish();
     }
 
     public static List<SchemaStep> OfCalls(string reducer, TypeLayout old, TypeLayout now) =>

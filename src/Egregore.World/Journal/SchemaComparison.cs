@@ -10,7 +10,7 @@ namespace Egregore.World.Journal;
 /// <param name="dropRemovedTables">Whether the host asked to delete the rows of removed tables.</param>
 /// <param name="loaded">The world after its last transaction; null to assume that it is empty.</param>
 internal sealed class SchemaComparison(
-    SnapshotHeader stored,
+    StoredSnapshotHeader stored,
     WorldMigration migration,
     WorldDefinition definition,
     bool dropRemovedTables,
@@ -92,11 +92,13 @@ internal sealed class SchemaComparison(
             );
         }
         // The conversion from a struct to its key is code, so it can be checked only against the stored rows.
-        NeedsRows |= table.Layout.Members.Exists(field =>
-            field.IsKey
-            && table.Layout.TypeOf(field) is { IsStruct: true }
-            && SchemaWording.Type(field.Type) != table.KeyType
-        );
+        NeedsRows |= table
+            .Layout()
+            .Members.Exists(field =>
+                field.IsKey
+                && table.Layout().TypeOf(field) is { IsStruct: true }
+                && SchemaWording.Type(field.Type) != table.KeyType
+            );
         _steps.AddRange(pair.Steps);
         if (pair.Summary is { } summary)
         {
@@ -140,7 +142,7 @@ internal sealed class SchemaComparison(
         {
             // Only the definition of the shared tables has the table of ranked names.
             var isRescoped =
-                unstored.IsShared || definition.AllTables.Any(table => table.Name == WorldBuilder.RankedNamesName);
+                unstored.IsShared || definition.AllTables.Any(table => table.Name == EngineNames.RankedNames);
             var change = isRescoped
                 ? "now has a different Scope. Change it back"
                 : "is no longer durable. Make it durable again";

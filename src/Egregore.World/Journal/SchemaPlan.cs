@@ -80,49 +80,6 @@ public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
                 + "Any other change to a table needs a higher [Table(Version = ...)] and a [Migration] method. "
                 + "If the stored data is not needed, move it elsewhere to start over."
         );
-
-    /// <summary>
-    /// Previews what opening a store with this version of a game will do; changes nothing. Reads the rows only if the
-    /// result depends on them.
-    /// </summary>
-    /// <param name="definition">This version of the game.</param>
-    /// <param name="store">The journal.</param>
-    /// <param name="dropRemovedTables">Whether to delete the rows of removed tables.</param>
-    /// <param name="isInUse">
-    /// Whether the stored version still runs. An empty table then counts as one with rows.
-    /// </param>
-    /// <exception cref="JournalStoreException">The store cannot be read.</exception>
-    public static SchemaPlan Preview(
-        WorldDefinition definition,
-        IJournalStore store,
-        bool dropRemovedTables = false,
-        bool isInUse = false
-    )
-    {
-        definition = definition.ForServer();
-        foreach (var number in store.Snapshots())
-        {
-            if (!SnapshotReader.TryReadHeader(store.ReadSnapshot(number).FirstOrDefault().Span, out var header))
-            {
-                continue;
-            }
-            var migration = new WorldMigration(header!, definition);
-            var comparison = new SchemaComparison(header!, migration, definition, dropRemovedTables, loaded: null)
-            {
-                IsInUse = isInUse,
-            };
-            var plan = comparison.Run();
-            if (!comparison.NeedsRows)
-            {
-                return plan;
-            }
-            var recovery = new RecoveryOptions { DropRemovedTables = dropRemovedTables };
-            var loading = new WorldRecovery.Loading(definition, store, recovery);
-            loading.Run();
-            return isInUse && plan.IsRefused && !loading.Plan.IsRefused ? plan : loading.Plan;
-        }
-        return new SchemaPlan([]);
-    }
 }
 
 /// <summary>A table as a snapshot describes it.</summary>

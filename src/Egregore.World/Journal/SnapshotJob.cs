@@ -45,7 +45,7 @@ public sealed class SnapshotJob
         _transaction = transaction;
         _images = images;
         _retained = [.. retained.Tables];
-        _header = SnapshotHeader.Write(definition, retained, number, transaction, worldTimeMs, head);
+        _header = StoredSnapshotHeader.Write(definition, retained, number, transaction, worldTimeMs, head);
         _sessions = WriteSessions(sessions);
     }
 
@@ -198,7 +198,7 @@ public sealed class SnapshotJob
         if (_table < _images.Length)
         {
             var image = _images[_table];
-            BeginRows(image.Definition.Id, out var countAt);
+            BeginRows(image.TableId, out var countAt);
             uint count = 0;
             while (_row < image.Count && _part.Length < PartBytes)
             {

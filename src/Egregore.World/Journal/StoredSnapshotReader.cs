@@ -6,7 +6,7 @@ using Egregore.Protocol;
 namespace Egregore.World.Journal;
 
 /// <summary>A snapshot's first part: its position in the journal, and the schemas.</summary>
-internal sealed record SnapshotHeader(
+internal sealed record StoredSnapshotHeader(
     string Game,
     int GameVersion,
     ulong Number,
@@ -113,10 +113,10 @@ internal sealed record SnapshotHeader(
 }
 
 /// <summary>Reads a snapshot into a database; one corrupt part makes all of it unusable.</summary>
-internal static class SnapshotReader
+internal static class StoredSnapshotReader
 {
     /// <exception cref="JournalStoreException">The header is intact, but in another format.</exception>
-    public static bool TryReadHeader(ReadOnlySpan<byte> part, out SnapshotHeader? header)
+    public static bool TryReadHeader(ReadOnlySpan<byte> part, out StoredSnapshotHeader? header)
     {
         header = null;
         if (!TryReadPart(part, out var kind, out var payload) || kind != 1)
@@ -157,7 +157,7 @@ internal static class SnapshotReader
                 Schema = tables[i].Schema with { Layout = ReadLayout(ref reader) },
             };
         }
-        header = new SnapshotHeader(game, version, number, transaction, time, head, tables)
+        header = new StoredSnapshotHeader(game, version, number, transaction, time, head, tables)
         {
             Schemas = schemas,
             Reducers = ReadReducers(ref reader),
@@ -212,7 +212,7 @@ internal static class SnapshotReader
     /// <summary>Reads all parts. Returns what is wrong, or null.</summary>
     public static string? TryRead(
         IEnumerable<ReadOnlyMemory<byte>> parts,
-        Func<SnapshotHeader, SnapshotTarget> begin,
+        Func<StoredSnapshotHeader, SnapshotTarget> begin,
         out SnapshotTarget? target
     )
     {

@@ -40,17 +40,6 @@ public sealed record RecoveredWorld(
     long Transactions
 );
 
-/// <summary>This version of the game cannot take over the stored rows. Nothing was changed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SchemaRefusedException : Exception
-{
-    public SchemaRefusedException(string message)
-        : base(message) { }
-
-    public SchemaRefusedException(string message, Exception innerException)
-        : base(message, innerException) { }
-}
-
 /// <summary>
 /// Opens a world from its journal: it loads the newest intact snapshot and applies all later changes, without running
 /// the game's code. A damaged journal is recovered up to its last intact transaction, and its file is set aside.
@@ -58,6 +47,49 @@ public sealed class SchemaRefusedException : Exception
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class WorldRecovery
 {
+    /// <summary>
+    /// Previews what opening a store with this version of a game will do; changes nothing. Reads the rows only if the
+    /// result depends on them.
+    /// </summary>
+    /// <param name="definition">This version of the game.</param>
+    /// <param name="store">The journal.</param>
+    /// <param name="dropRemovedTables">Whether to delete the rows of removed tables.</param>
+    /// <param name="isInUse">
+    /// Whether the stored version still runs. An empty table then counts as one with rows.
+    /// </param>
+    /// <exception cref="JournalStoreException">The store cannot be read.</exception>
+    public static SchemaPlan Preview(
+        WorldDefinition definition,
+        IJournalStore store,
+        bool dropRemovedTables = false,
+        bool isInUse = false
+    )
+    {
+        definition = definition.ForServer();
+        foreach (var number in store.Snapshots())
+        {
+            if (!StoredSnapshotReader.TryReadHeader(store.ReadSnapshot(number).FirstOrDefault().Span, out var header))
+            {
+                continue;
+            }
+            var migration = new WorldMigration(header!, definition);
+            var comparison = new SchemaComparison(header!, migration, definition, dropRemovedTables, loaded: null)
+            {
+                IsInUse = isInUse,
+            };
+            var plan = comparison.Run();
+            if (!comparison.NeedsRows)
+            {
+                return plan;
+            }
+            var recovery = new RecoveryOptions { DropRemovedTables = dropRemovedTables };
+            var loading = new Loading(definition, store, recovery);
+            loading.Run();
+            return isInUse && plan.IsRefused && !loading.Plan.IsRefused ? plan : loading.Plan;
+        }
+        return new SchemaPlan([]);
+    }
+
     /// <summary>Opens a world, or begins a new one in an empty store.</summary>
     /// <exception cref="SchemaRefusedException">A step of the schema plan cannot be applied.</exception>
     /// <exception cref="JournalStoreException">The store cannot be used, or nothing in it can be read.</exception>
@@ -135,7 +167,7 @@ public static class WorldRecovery
         private bool _stopped;
 
         // The first header that could be read. If the rest of its snapshot is damaged, it still describes later groups.
-        private SnapshotHeader? _schemas;
+        private StoredSnapshotHeader? _schemas;
         private WorldMigration? _migration;
 
         public SnapshotTarget Target { get; private set; } = new(definition, [], false);
@@ -143,7 +175,7 @@ public static class WorldRecovery
         public SchemaPlan Plan { get; private set; } = new([]);
 
         /// <summary>The header of the loaded snapshot; null for an empty store.</summary>
-        public SnapshotHeader? Header { get; private set; }
+        public StoredSnapshotHeader? Header { get; private set; }
 
         /// <summary>Whether stored rows have to be converted, which <see cref="Run"/> does in memory.</summary>
         public bool NeedsMigration => _migration?.IsNeeded == true;
@@ -255,10 +287,10 @@ public static class WorldRecovery
             {
                 string? problem;
                 SnapshotTarget? target = null;
-                SnapshotHeader? header = null;
+                StoredSnapshotHeader? header = null;
                 try
                 {
-                    problem = SnapshotReader.TryRead(
+                    problem = StoredSnapshotReader.TryRead(
                         store.ReadSnapshot(number),
                         found =>
                         {

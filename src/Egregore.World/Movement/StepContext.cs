@@ -32,7 +32,7 @@ public readonly ref struct StepContext
 
     internal StepMeter? Meter => _world?.Meter;
 
-    internal StepThrottle? Throttle => _world?.Simulation?.Avatars.Get(Player)?.Throttle;
+    internal StepThrottle? Throttle => _world?.SimulationState?.Avatars.Get(Player)?.Throttle;
 
     /// <summary>All players, including the one who moves. Null outside of a simulation.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]

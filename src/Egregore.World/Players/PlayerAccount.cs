@@ -5,6 +5,9 @@ namespace Egregore;
 /// <summary>What reducers see of a player's account. It has no names or addresses.</summary>
 public sealed class PlayerAccount
 {
+    internal const string TableName = "kept_accounts";
+    internal const string Missing = "add the package Egregore.Accounts, and new AccountsModule() to the game's Modules";
+
     internal PlayerAccount(long createdMs, ImmutableArray<string> providers, ImmutableArray<string> roles) =>
         (CreatedMs, Providers, Roles) = (createdMs, providers, roles);
 

@@ -6,9 +6,6 @@ namespace Egregore.World;
 /// </summary>
 internal static class StoredAccounts
 {
-    public const string TableName = "kept_accounts";
-    public const string Missing = "add the package Egregore.Accounts, and new AccountsModule() to the game's Modules";
-
     private const string ReducerName = "keep_account";
 
     /// <summary>The maximum number of rows for players who have left. Beyond it, the oldest row is evicted.</summary>
@@ -16,7 +13,7 @@ internal static class StoredAccounts
 
     public static void Register(WorldBuilder world)
     {
-        var accounts = world.Table<KeptAccount, PeerId>(TableName, PlayerOf).Hidden();
+        var accounts = world.Table<KeptAccount, PeerId>(PlayerAccount.TableName, PlayerOf).Hidden();
         world
             .Reducer<KeptAccount>(ReducerName, (ctx, account) =>
             {
@@ -28,16 +25,12 @@ internal static class StoredAccounts
             .Internal();
     }
 
-    /// <exception cref="InvalidOperationException">The game has no accounts.</exception>
-    public static PlayerAccount Find(Database db, PeerId player) =>
-        RowsOf(db).Find(player) is { } row ? new(row.Created, row.Providers, row.Roles) : PlayerAccount.Guest;
-
     /// <summary>
     /// Stores the account if it has changed; a guest account deletes the row. Does not allocate if nothing changed.
     /// </summary>
     public static void Keep(Transactor transactor, PeerId player, PlayerAccount account, long nowMs)
     {
-        var isSame = RowsOf(transactor.Db).Find(player) is { } row
+        var isSame = transactor.Db.Accounts.Find(player) is { } row
             ? row.Created == account.CreatedMs
                 && row.Providers.AsSpan().SequenceEqual(account.Providers.AsSpan())
                 && row.Roles.AsSpan().SequenceEqual(account.Roles.AsSpan())
@@ -59,17 +52,13 @@ internal static class StoredAccounts
     /// <summary>Deletes the oldest row of an absent player, if there are too many.</summary>
     public static void Evict(Transactor transactor, Func<PeerId, bool> isPresent, long nowMs)
     {
-        var rows = RowsOf(transactor.Db);
+        var rows = transactor.Db.Accounts;
         if (rows.Count > transactor.Sessions.Count + AbsentMax && Oldest(rows, isPresent) is { } oldest)
             Keep(transactor, PlayerOf(oldest), PlayerAccount.Guest, nowMs);
     }
 
     private static KeptAccount? Oldest(Table<KeptAccount, PeerId> rows, Func<PeerId, bool> isPresent) =>
         rows.Rows.Where(row => !isPresent(PlayerOf(row))).MinBy(row => row.Written);
-
-    private static Table<KeptAccount, PeerId> RowsOf(Database db) =>
-        db.Find(TableName) as Table<KeptAccount, PeerId>
-        ?? throw new InvalidOperationException($"This game has no accounts: {Missing}.");
 
     private static PeerId PlayerOf(KeptAccount account) => new(account.High, account.Low);
 }

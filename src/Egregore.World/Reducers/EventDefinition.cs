@@ -58,7 +58,7 @@ public readonly struct EmittedEvent
             ? new(bytes[Unsafe.SizeOf<EventAudience>()..].ToArray(), audience)
             : null;
 
-    internal void Write(Journal.PartWriter to)
+    internal void Write(PartWriter to)
     {
         to.Raw(MemoryMarshal.AsBytes([_audience]));
         to.Raw(Message);

@@ -1,5 +1,3 @@
-using Egregore.World;
-
 namespace Egregore;
 
 /// <content>Accounts and roles.</content>
@@ -14,7 +12,8 @@ public sealed partial class ReducerContext
     /// thousand such accounts. An unknown player is a guest, and so is everybody in a prediction.
     /// </summary>
     /// <exception cref="InvalidOperationException">The game does not list <c>AccountsModule</c>.</exception>
-    public PlayerAccount AccountOf(PeerId player) => StoredAccounts.Find(Db, player);
+    public PlayerAccount AccountOf(PeerId player) =>
+        Db.Accounts.Find(player) is { } row ? new(row.Created, row.Providers, row.Roles) : PlayerAccount.Guest;
 
     /// <summary>
     /// Rejects a player without the role. The server's own calls pass. Predictions pass too, because they cannot check

@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Egregore.Protocol;
 using Egregore.World;
-using Egregore.World.Zones;
 
 namespace Egregore;
 
@@ -121,7 +120,7 @@ public sealed partial class ReducerContext
         }
         HasReadStates = true;
         // A replica has no journal.
-        if (Db.Simulation is { IsReplica: true } || _peersRead.Contains(peer))
+        if (Db.SimulationState is { IsReplica: true } || _peersRead.Contains(peer))
         {
             return _states.Find(peer);
         }
@@ -253,28 +252,14 @@ public sealed partial class ReducerContext
     /// Whether a player belongs to the zone in which the reducer runs. Changing any other player or its rows is a write
     /// across the border. Always true in a game without zones, and in a prediction.
     /// </summary>
-    public bool IsLocal(PeerId player) => Db.Definition.ZoneCells == 0 || (Db.IsPlayerLocal?.Invoke(player) ?? true);
+    public bool IsLocal(PeerId player) => Db.Partition?.Owns(player) ?? true;
 
     /// <summary>For modules: a random id for a computer player who stays in this world or zone.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public PeerId NewResident()
     {
         var id = new PeerId(Random.NextUInt64(), Random.NextUInt64());
-        if (Db.Definition.ZoneCells == 0)
-            return id;
-        return Residents.IdIn(RecordedZone(), id.Low);
-    }
-
-    /// <summary>A replay does not know in which zone it runs.</summary>
-    private ZoneId RecordedZone() => new(Db.RecordOrReplay(Db.Zone.X), Db.RecordOrReplay(Db.Zone.Z));
-
-    /// <summary>Each zone counts its own transactions, but a scheduled call keeps its id in the next one.</summary>
-    private ulong ZoneBits()
-    {
-        if (Db.Definition.ZoneCells == 0)
-            return 0;
-        var (x, z) = RecordedZone();
-        return ((ulong)(x & 0x7F) << 56) | ((ulong)(z & 0x7F) << 49);
+        return Db.Partition?.ResidentId(id.Low) ?? id;
     }
 
     /// <summary>
@@ -354,7 +339,7 @@ public sealed partial class ReducerContext
     /// <summary>Ends a player's session after the commit.</summary>
     internal void Remove(PeerId player, string reason)
     {
-        Db.GuardPlayer?.Invoke(player);
+        Db.Partition?.RequireOwn(player);
         _removals.Add((player, reason));
     }
 
@@ -409,7 +394,7 @@ public sealed partial class ReducerContext
             return begun;
         }
         RequireReducer("Moving a player");
-        Db.GuardPlayer?.Invoke(player);
+        Db.Partition?.RequireOwn(player);
         var state = State(player);
         var isAbsent = state.IsEmpty;
         // The reducer cannot read this state, so a replay does not need it.

@@ -1,12 +1,13 @@
 using Egregore.Protocol;
+using Egregore.World;
 
 namespace Egregore;
 
 /// <content>Lag compensation for rows with smoothed fields.</content>
 public sealed partial class ReducerContext
 {
-    /// <summary>The server time at which a player draws smoothed fields; null in predictions and replays.</summary>
-    internal Func<PeerId, long?>? DrawnAtMs { get; set; }
+    /// <summary>Null in predictions and replays.</summary>
+    internal IRowHistory? History { get; set; }
 
     /// <summary>
     /// Lag compensation: a row as the sender's screen showed it at the moment of the call. Test hits against it. Its
@@ -36,7 +37,7 @@ public sealed partial class ReducerContext
         RequireRewind();
         foreach (var table in Db.Tables)
         {
-            if (table.Definition.SmoothFields.Count > 0 && table.Rewind(row, DrawnAtMs?.Invoke(player)) is TRow seen)
+            if (table.Definition.SmoothFields.Count > 0 && table.Rewind(row, player, History) is TRow seen)
             {
                 return seen;
             }

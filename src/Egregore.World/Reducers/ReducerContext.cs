@@ -3,7 +3,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Egregore.Protocol;
 using Egregore.World;
-using Egregore.World.Zones;
 
 namespace Egregore;
 
@@ -168,7 +167,8 @@ public sealed partial class ReducerContext
                     : "too many scheduled calls at once"
             );
         }
-        var id = new ScheduledId(atMs, ZoneBits() ^ ((Transaction << 16) | (uint)_scheduled++));
+        var partitionBits = Db.Partition?.CallNumberBits() ?? 0;
+        var id = new ScheduledId(atMs, partitionBits ^ ((Transaction << 16) | (uint)_scheduled++));
         calls.Insert(
             new ScheduledCall
             {
@@ -178,7 +178,7 @@ public sealed partial class ReducerContext
                 Arguments = call.Arguments,
             }
         );
-        PlayerCalls.Add(Db, id, home?.Player ?? call.Player);
+        Db.SetHome(id, home?.Player ?? call.Player);
         return id;
     }
 
@@ -281,7 +281,9 @@ public sealed partial class ReducerContext
     )
     {
         BeginPlayers(states);
-        (HitAfterMs, WasTargetVisible, CrossedAtMs) = (null, null, 0);
+        HitAfterMs = null;
+        WasTargetVisible = null;
+        CrossedAtMs = 0;
         Sender = _actor = sender;
         WorldTimeMs = worldTimeMs;
         Db.HasOpenedHiddenRows = false;

@@ -11,7 +11,7 @@ namespace Egregore.World.Replication;
 /// is the priority accumulator of Tribes (Frohnmayer and Gift, 2000), which Iris and Netcode for Entities use too.
 /// Updates of fast rows are chosen in the same way, and sent as datagrams while the viewer has a channel.
 /// </remarks>
-internal sealed class Publisher
+internal sealed class Publisher : ITableVisitor<Feed>
 {
     // A page applies this many rows well within a frame.
     private const int RankedRowsMax = 4_096;
@@ -50,12 +50,14 @@ internal sealed class Publisher
             db.Tables[i].Definition.IsFogged =
                 db.Tables[i].Definition.IsControlled && db.Definition.HidesPositions?.Value == true;
             _feeds[i] = db.Tables[i].Definition is { IsSystem: false, IsHidden: false }
-                ? db.Tables[i].CreateFeed(this)
+                ? db.Tables[i].Accept(this)
                 : null;
         }
 
         Reliable = new ReliableTransactions(_feeds);
     }
+
+    Feed ITableVisitor<Feed>.Visit<TRow, TKey>(Table<TRow, TKey> table) => new Feed<TRow, TKey>(this, table);
 
     public ITransactorOutput Output { get; }
 

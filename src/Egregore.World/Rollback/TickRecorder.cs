@@ -180,7 +180,7 @@ internal sealed class TickRecorder : ITransactionRunner
                 : null;
         _wasSimulated =
             (IsInStep || caller is not null) && db.UsedSecret is null && _simulation.WorldTimeMs == _clock.TimeOf(Tick);
-        if (db.UsedSecret is { } secret && call.Reducer?.Name == Simulation.TickName)
+        if (db.UsedSecret is { } secret && call.Reducer?.Name == EngineNames.Tick)
             TickUsedSecret?.Invoke("OnTick", secret);
         for (var i = 0; _wasSimulated && i < events.Count; i++)
         {

@@ -1,10 +1,5 @@
 namespace Egregore.World;
 
-/// <summary>
-/// A game's areas, and the reducer call for a crossing: the area, whether the crossing is an exit, and its time.
-/// </summary>
-internal sealed record AreaTriggers(IReadOnlyList<Area> Areas, Func<Area, bool, long, ReducerCall> CallOf);
-
 /// <summary>The boundaries of areas that avatars have crossed in one tick, in the order of their crossing.</summary>
 internal sealed class Crossings(AreaTriggers triggers)
 {

@@ -111,8 +111,8 @@ internal sealed class RowSteps(Simulation simulation)
         rows.Reset();
         foreach (var table in _tables)
             table.Definition.Control!.ListUnseated(table, simulation.Avatars, rows);
-        if (_db.IsLocal is not null)
-            rows.RemoveAll(static one => !one.Table.Database.IsLocal!(one.Table, one.Row));
+        if (_db.Partition is not null)
+            rows.RemoveAll(static one => !one.Table.Database.Partition!.Owns(one.Table, one.Row));
         Step(rows, default, tick, stackalloc byte[Motion.InputSizeBytes]);
     }
 
@@ -181,7 +181,7 @@ internal sealed class RowSteps(Simulation simulation)
             }
 
             // A row without a seat stops at its zone's border, and one whose seat has just left is only a copy.
-            if (next == row || _db.IsLocal?.Invoke(table, next) == false)
+            if (next == row || _db.Partition?.Owns(table, next) == false)
                 return row;
             table.Replace(row, next, isChecked: Changes is not null);
             return next;

@@ -29,11 +29,8 @@ namespace Egregore.World;
 /// </para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Simulation
+public sealed class Simulation : ISimulationState
 {
-    /// <summary>The name of the reducer behind a game's <c>OnTick</c>.</summary>
-    internal const string TickName = "$tick";
-
     private readonly TransactorOptions? _server;
     private readonly IMotionRules? _motion;
     private readonly MotionClock _clock;
@@ -46,9 +43,12 @@ public sealed class Simulation
     /// <param name="server">Null on a client, which schedules no calls.</param>
     internal Simulation(Database db, TransactorOptions? server = null)
     {
-        (Db, _server, _motion) = (db, server, db.Definition.Motion);
+        Db = db;
+        _server = server;
+        _motion = db.Definition.Motion;
         Avatars = new Avatars(_motion);
-        (Context, db.Simulation) = (new ReducerContext(db), this);
+        Context = new ReducerContext(db);
+        db.SimulationState = this;
         _clock = new MotionClock(_motion?.TickRateHz ?? 1);
         _input = new byte[_motion?.InputSizeBytes ?? 0];
         _next = new byte[_motion?.StateSizeBytes ?? 0];
@@ -82,6 +82,8 @@ public sealed class Simulation
     /// <summary>Whether it is a client's copy of a rollback room, in which only the server runs timers.</summary>
     internal bool IsReplica { get; init; }
 
+    bool ISimulationState.IsReplica => IsReplica;
+
     /// <summary>Called with the input with which each avatar takes its step.</summary>
     internal Rollback.TickRecorder? Recorder { get; set; }
 
@@ -106,7 +108,7 @@ public sealed class Simulation
     internal BotInputs? Bots => Db.Definition.Bot is { } rule ? field ??= new BotInputs(this, rule) : null;
 
     /// <summary>The game's <c>OnTick</c>; null if it has none.</summary>
-    internal ReducerDefinition? TickRule => field ??= Db.Definition.FindReducer(TickName);
+    internal ReducerDefinition? TickRule => field ??= Db.Definition.FindReducer(EngineNames.Tick);
 
     /// <summary>Called with an exception in the motion. The avatar stays as it was.</summary>
     internal Action<Exception>? StepFailed { get; set; }
@@ -401,4 +403,6 @@ public sealed class Simulation
 
     private void FireCrossings(long tick, ITransactionRunner host) =>
         _crossings?.Fire(host, _clock.TimeOf(tick - 1) - LagMs, _clock.TimeOf(tick) - LagMs);
+
+    void ISimulationState.OnLoaded() => Recorder?.OnLoaded();
 }

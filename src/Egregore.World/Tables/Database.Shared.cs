@@ -1,8 +1,6 @@
 using System.Runtime.CompilerServices;
 using Egregore.Protocol;
 using Egregore.World;
-using Egregore.World.Journal;
-using Egregore.World.Shared;
 
 namespace Egregore;
 
@@ -10,7 +8,7 @@ namespace Egregore;
 public sealed partial class Database
 {
     /// <summary>Null except in a world on the server whose game has shared tables.</summary>
-    internal ISharedTables? Shared { get; set; }
+    internal ISharedDatabase? Shared { get; set; }
 
     /// <summary>
     /// The maximum number of rows of a shared table that a reducer may iterate over; the journal stores them.
@@ -52,23 +50,6 @@ public sealed partial class Database
         for (var shift = 0; shift < 32 && Recorded.TryDequeue(out var part); shift += 8)
             number |= part << shift;
         return number;
-    }
-
-    /// <summary>
-    /// Records a checksum of the open transaction's changes of shared tables, which the world's journal does not have.
-    /// In a replay, returns whether they are the recorded ones.
-    /// </summary>
-    internal bool RecordOrCheckSharedChanges(PartWriter scratch)
-    {
-        scratch.Clear();
-        foreach (var change in _log)
-        {
-            if (change.Table.Definition.IsShared)
-                scratch.Advance(ChangeWriter.Write(change, scratch.GetSpan(ChangeWriter.SizeMax(change))));
-        }
-
-        var checksum = (int)JournalFormat.Crc32C(scratch.Written.Span);
-        return scratch.Length == 0 ? Recorded is not { Count: > 0 } : RecordOrReplay(checksum) == checksum;
     }
 
     /// <summary>A reducer on the server gets the shared rows themselves; all other code gets the mirror.</summary>

@@ -1,9 +1,9 @@
+using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Egregore.Protocol;
 using Egregore.World;
-using Egregore.World.Journal;
 
 namespace Egregore;
 
@@ -36,20 +36,8 @@ public sealed partial class Database
     private ReducerContext? _reading;
     private bool _isInTransaction;
 
-    /// <summary>Called for each row that a reducer writes or replaces. It throws to forbid that.</summary>
-    internal Action<Table, object>? Guard { get; set; }
-
-    /// <summary>Gets each player that a reducer moves, kicks or gives a timer. It throws to forbid that.</summary>
-    internal Action<PeerId>? GuardPlayer { get; set; }
-
-    /// <summary>Whether a row belongs to this zone; null if the world has no zones.</summary>
-    internal Func<Table, object, bool>? IsLocal { get; set; }
-
-    /// <summary>Whether a player belongs to this zone; null if the world has no zones.</summary>
-    internal Func<PeerId, bool>? IsPlayerLocal { get; set; }
-
-    /// <summary>The zone that has these tables. The default also stands for a world without zones.</summary>
-    internal World.Zones.ZoneId Zone { get; set; }
+    /// <summary>Null if these tables hold a whole world, and on a client.</summary>
+    internal IPartition? Partition { get; set; }
 
     /// <summary>Records the reads of non-durable tables while a reducer runs on the server; otherwise null.</summary>
     internal ReadLog? Reads { get; set; }
@@ -122,6 +110,12 @@ public sealed partial class Database
     [EditorBrowsable(EditorBrowsableState.Never)]
     public ReadOnlySpan<Table> Tables => _tables;
 
+    /// <summary>The world's copy of its players' accounts.</summary>
+    /// <exception cref="InvalidOperationException">The game has no accounts.</exception>
+    internal Table<KeptAccount, PeerId> Accounts =>
+        Find(PlayerAccount.TableName) as Table<KeptAccount, PeerId>
+        ?? throw new InvalidOperationException($"This game has no accounts: {PlayerAccount.Missing}.");
+
     /// <summary>For encoding one row or key at a time.</summary>
     internal PartWriter Scratch => field ??= new();
 
@@ -129,7 +123,7 @@ public sealed partial class Database
     internal ReducerContext Reading => _reading ??= new ReducerContext(this) { IsPrediction = true };
 
     /// <summary>The simulation whose players and time visibility rules read; null for tables alone.</summary>
-    internal Simulation? Simulation { get; set; }
+    internal ISimulationState? SimulationState { get; set; }
 
     /// <summary>Whether a step of the motion has ever read rows, obstacles or other players.</summary>
     internal bool IsReadBySteps { get; set; }
@@ -219,8 +213,8 @@ public sealed partial class Database
             {
                 continue;
             }
-            JournalFormat.WriteUInt32(buffer, table.Definition.Id);
-            JournalFormat.WriteUInt32(buffer.AsSpan(4), (uint)image.Count);
+            BinaryPrimitives.WriteUInt32LittleEndian(buffer, table.Definition.Id);
+            BinaryPrimitives.WriteUInt32LittleEndian(buffer.AsSpan(4), (uint)image.Count);
             hash.AppendData(buffer, 0, 8);
             for (var row = 0; row < image.Count; row++)
             {
@@ -230,7 +224,7 @@ public sealed partial class Database
                     buffer = new byte[size * 2];
                 }
                 var length = image.Write(row, buffer.AsSpan(4));
-                JournalFormat.WriteUInt32(buffer, (uint)length);
+                BinaryPrimitives.WriteUInt32LittleEndian(buffer, (uint)length);
                 hash.AppendData(buffer, 0, length + 4);
             }
         }
@@ -257,7 +251,7 @@ public sealed partial class Database
     /// </summary>
     internal void BeginReading()
     {
-        if (Simulation is { } world)
+        if (SimulationState is { } world)
             Reading.Begin(default, world.WorldTimeMs, 0, 0, 0, world.Avatars, prediction: true);
     }
 
@@ -322,6 +316,23 @@ public sealed partial class Database
     {
         if (!_isInTransaction || _log.Count >= _changesMax || sizeBytes > table.Definition.BytesMax)
             RefuseWrite(table, sizeBytes);
+    }
+
+    /// <summary>In a world with parts: lets a scheduled call move with a player.</summary>
+    /// <exception cref="ReducerRejectedException">The player belongs to another part.</exception>
+    internal void SetHome(ScheduledId id, PeerId player)
+    {
+        if (Definition.PlayerCalls is not { } calls || player.IsNone)
+            return;
+        Partition?.RequireOwn(player);
+        var call = new PlayerCall
+        {
+            Id = id.Number,
+            At = id.AtMs,
+            High = player.High,
+            Low = player.Low,
+        };
+        Table(calls).Insert(call);
     }
 
     /// <summary>Removes a scheduled call. Returns false if there is none.</summary>

@@ -1,4 +1,4 @@
-namespace Egregore.World.Shared;
+namespace Egregore.World;
 
 /// <summary>The definition of a ranked field.</summary>
 /// <param name="Name">The field's name in the schema.</param>
@@ -33,41 +33,4 @@ internal interface IRanking
 
     /// <summary>A row of the table, with up to <paramref name="count"/> neighbours on each side.</summary>
     List<RankedObject> Around(object row, int count);
-}
-
-/// <summary>Ranks the few rows of a mirror or of a client's cache, by sorting them. Ties are in key order.</summary>
-internal sealed class SortedRanking(Table table, RankDefinition field) : IRanking
-{
-    public int CountOf(string group) => Sort(group).Count;
-
-    public List<RankedObject> Top(string group, int count) => Slice(Sort(group), 0, count);
-
-    public List<RankedObject> Around(object row, int count)
-    {
-        var sorted = Sort(field.GroupOf(row));
-        var at = sorted.FindIndex(entry => ReferenceEquals(entry.Row, row));
-        return Slice(sorted, Math.Max(0, at - count), at + count + 1);
-    }
-
-    private static List<RankedObject> Slice(List<RankedObject> sorted, int from, int to) =>
-        sorted.GetRange(from, Math.Min(to, sorted.Count) - from);
-
-    private List<RankedObject> Sort(string group)
-    {
-        List<RankedObject> rows = [];
-        foreach (var row in table.Objects)
-        {
-            // Until the rows are sorted, the rank holds their position in key order.
-            if (field.GroupOf(row) == group)
-                rows.Add(new RankedObject(rows.Count, row));
-        }
-
-        rows.Sort((one, other) => Compare(one, other) is not 0 and var order ? order : one.Rank - other.Rank);
-        for (var i = 0; i < rows.Count; i++)
-            rows[i] = rows[i] with { Rank = i > 0 && Compare(rows[i - 1], rows[i]) == 0 ? rows[i - 1].Rank : i + 1 };
-        return rows;
-    }
-
-    private int Compare(RankedObject one, RankedObject other) =>
-        field.OrderOf(one.Row).CompareTo(field.OrderOf(other.Row));
 }

@@ -1,4 +1,4 @@
-namespace Egregore.World.Shared;
+namespace Egregore.World;
 
 /// <summary>
 /// The rows of a shared table that loads them on demand. The <see cref="Table"/> itself holds only those that the open

@@ -3,10 +3,6 @@ using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Egregore.Protocol;
 using Egregore.World;
-using Egregore.World.Client;
-using Egregore.World.Journal;
-using Egregore.World.Replication;
-using Egregore.World.Shared;
 
 namespace Egregore;
 
@@ -27,7 +23,8 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     private readonly TableIndex<TRow, TKey, PeerId>? _byNearPlayer;
     private readonly Func<TRow, TKey> _key;
     private readonly bool _hasIndexes;
-    private SmoothTracks<TRow, TKey>? _tracks;
+    private Action<TKey, TRow?, TRow?>? _addDifference;
+    private List<RowChange>? _differences;
     private bool _mustCheckPrivateFields;
 
     internal Table(TableDefinition<TRow, TKey> definition, Database database, TableIndex<TRow, TKey>[] indexes)
@@ -86,9 +83,6 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     internal TableDefinition<TRow, TKey> Typed { get; }
 
     internal TableIndex<TRow, TKey, Cell>? Cells => _cells;
-
-    /// <summary>When not null: the row that each key had when it was first written, in that order.</summary>
-    internal Dictionary<TKey, TRow?>? Touched { get; set; }
 
     /// <summary>One row more than a reducer may read shows that it exceeds the bound.</summary>
     private int LoadedRowsMax => Database.Reads is null ? int.MaxValue : Database.SharedRowsMax + 1;
@@ -228,7 +222,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     /// Whether a row belongs to the zone in which the reducer runs. Writing any other row rejects the call. Always true
     /// in a game without zones, and in a prediction.
     /// </summary>
-    public bool IsLocal(TRow row) => Database.IsLocal?.Invoke(this, row) ?? true;
+    public bool IsLocal(TRow row) => Database.Partition?.Owns(this, row) ?? true;
 
     /// <summary>Every read by a game's code calls it, which makes the table a dependency of a running rule.</summary>
     /// <param name="count">How many rows the caller is about to hand out at once.</param>
@@ -286,23 +280,16 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         return rows;
     }
 
-    internal override void TrackSmooth(in RowChange change, long atMs) =>
-        (_tracks ??= new(Typed, Database.Definition.SmoothDelayMs)).Change(
-            (TRow?)change.Before,
-            (TRow?)change.After,
-            atMs
-        );
-
-    internal override object? Rewind(object row, long? atMs)
+    internal override object? Rewind(object row, PeerId player, IRowHistory? history)
     {
         if (row is not TRow current)
         {
             return null;
         }
-        var seen =
-            atMs is { } timeMs ? _tracks?.At(current, timeMs) ?? current
-            : SeenRows?.TryDequeue(out var recorded) == true ? (TRow)recorded
-            : current;
+        var past = history?.SeenBy(player, this, row);
+        if (past is null)
+            SeenRows?.TryDequeue(out past);
+        var seen = (TRow?)past ?? current;
         Database.Reads?.RecordSeen(this, seen);
         // Take only the smoothed fields from the rewound row.
         return ReferenceEquals(seen, current) ? current : Typed.Blend!(seen, seen, 0, current);
@@ -311,6 +298,31 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     internal override OrderedMap<TKey, TRow> Snapshot() => _rows.Snapshot();
 
     internal override IEnumerable<object> ObjectsIn(object snapshot) => (OrderedMap<TKey, TRow>)snapshot;
+
+    internal override void Compare(object earlier, object later, List<RowChange> changes)
+    {
+        _differences = changes;
+        ((OrderedMap<TKey, TRow>)earlier).Diff((OrderedMap<TKey, TRow>)later, _addDifference ??= AddDifference);
+    }
+
+    private void AddDifference(TKey key, TRow? before, TRow? after)
+    {
+        // A rollback computes most rows as they were.
+        if (before is not null && after?.IsCopyOf(before) == true)
+            return;
+        // Equal rows can still differ: 0 equals -0, and a struct may define its own equality.
+        if (before?.Equals(after) == true && HaveSameBytes(before, after!))
+            return;
+        _differences!.Add(new RowChange(this, before, after));
+    }
+
+    private bool HaveSameBytes(TRow before, TRow after)
+    {
+        var size = before.SizeMax;
+        Database.Scratch.Clear();
+        var buffer = Database.Scratch.GetSpan(size + after.SizeMax);
+        return buffer[..before.Write(buffer)].SequenceEqual(buffer.Slice(size, after.Write(buffer[size..])));
+    }
 
     internal override void Restore(object snapshot)
     {
@@ -385,7 +397,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         return true;
     }
 
-    internal override TableImage Image() => new TableImage<TRow, TKey>(Typed, _rows.ToArray());
+    internal override TableImage Image() => Typed.ImageOf(_rows.ToArray());
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public override object? FindBytes(ReadOnlySpan<byte> key) =>
@@ -398,6 +410,8 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     public override IEnumerable<object> RowsIn(Cell cell) => _cells is null ? [] : Lookup(_cells, cell);
 
     internal override byte[] KeyBytes(object row) => Typed.Codec.ToArray(_key((TRow)row));
+
+    internal override int KeyHash(object row) => _key((TRow)row).GetHashCode();
 
     internal override string KeyText(object row) => FormattableString.Invariant($"{_key((TRow)row)}");
 
@@ -462,7 +476,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         }
     }
 
-    internal override Feed CreateFeed(Publisher publisher) => new Feed<TRow, TKey>(publisher, this);
+    internal override TResult Accept<TResult>(ITableVisitor<TResult> visitor) => visitor.Visit(this);
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public override List<object> VisibleAmong(IEnumerable<object> rows, PeerId viewer, StepThrottle throttle)
@@ -523,8 +537,6 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public override IEnumerable<object> RowsFor(PeerId viewer) =>
         _byOwner is not null && Typed.Rule is null ? _byOwner.Rows(viewer) : _rows;
-
-    internal override TableWatch CreateWatch() => new TableWatch<TRow, TKey>(this);
 
     internal override void DeleteAll()
     {
@@ -685,10 +697,10 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
             Probe(before, after);
             Validate(before, after);
         }
-        if (Database.Guard is { } guard && !IsDiscarded)
+        if (Database.Partition is { } partition && !IsDiscarded)
         {
-            guard(this, before ?? after!);
-            guard(this, after ?? before!);
+            partition.RequireOwn(this, before ?? after!);
+            partition.RequireOwn(this, after ?? before!);
         }
         if (Typed.HasCustomCode)
             StoreInOwnScope(key, before, after);
@@ -714,7 +726,6 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void SetRow(TKey key, TRow? before, TRow? after)
     {
-        Touched?.TryAdd(key, before);
         _rows.Set(key, after);
         if (_hasIndexes || Database.RowChanged is not null)
         {

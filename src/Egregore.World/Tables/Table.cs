@@ -1,9 +1,5 @@
 using System.ComponentModel;
 using Egregore.Protocol;
-using Egregore.World.Client;
-using Egregore.World.Journal;
-using Egregore.World.Replication;
-using Egregore.World.Shared;
 
 namespace Egregore.World;
 
@@ -61,20 +57,20 @@ public abstract class Table
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool Knows(Cell cell) => Known.Contains(cell);
 
-    /// <summary>Records a published change of a table with smoothed fields, for <see cref="Rewind"/>.</summary>
-    internal abstract void TrackSmooth(in RowChange change, long atMs);
-
     /// <summary>
-    /// The row with its smoothed fields as of a server time; without a time, as in <see cref="SeenRows"/>. Null if the
-    /// row does not belong to this table.
+    /// The row with its smoothed fields as a player has drawn them; without a history, as in <see cref="SeenRows"/>.
+    /// Null if the row does not belong to this table.
     /// </summary>
-    internal abstract object? Rewind(object row, long? atMs);
+    internal abstract object? Rewind(object row, PeerId player, IRowHistory? history);
 
     /// <summary>The rows as they are now, for <see cref="Restore"/>. It copies nothing until they change.</summary>
     internal abstract object Snapshot();
 
     /// <summary>The rows of a snapshot.</summary>
     internal abstract IEnumerable<object> ObjectsIn(object snapshot);
+
+    /// <summary>Appends the rows whose content differs between two snapshots, in the order of their keys.</summary>
+    internal abstract void Compare(object earlier, object later, List<RowChange> changes);
 
     /// <summary>Returns to a snapshot.</summary>
     internal abstract void Restore(object snapshot);
@@ -159,6 +155,8 @@ public abstract class Table
     /// <summary>A row's encoded key.</summary>
     internal abstract byte[] KeyBytes(object row);
 
+    internal abstract int KeyHash(object row);
+
     /// <summary>A row's key, as a page shows it.</summary>
     internal abstract string KeyText(object row);
 
@@ -206,9 +204,7 @@ public abstract class Table
 
     internal abstract void CopyFrom(Table other);
 
-    internal abstract Feed CreateFeed(Publisher publisher);
-
-    internal abstract TableWatch CreateWatch();
+    internal abstract TResult Accept<TResult>(ITableVisitor<TResult> visitor);
 
     /// <summary>Deletes every row, logging each delete like any other write.</summary>
     internal abstract void DeleteAll();

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Egregore.Protocol;
-using Egregore.World.Shared;
 
 namespace Egregore.World;
 
@@ -26,8 +25,6 @@ public abstract class TableDefinition
 
     /// <summary>The schema of its rows.</summary>
     public TableSchema Schema { get; }
-
-    internal Journal.TypeLayout Layout => field ??= Journal.TypeLayout.Of(Schema);
 
     /// <summary>Whether rows have a cell.</summary>
     public abstract bool HasCells { get; }
@@ -122,7 +119,7 @@ public abstract class TableDefinition
         Scope == Scope.Account
         || Mirroring == Mirroring.Players
         || Rankings.Count > 0
-        || Name == WorldBuilder.RankedNamesName;
+        || Name == EngineNames.RankedNames;
 
     /// <summary>The source code that selects its indexed values. Stored indexes are rebuilt when it changes.</summary>
     internal string Selectors { get; private protected set; } = "";
@@ -161,7 +158,7 @@ public abstract class TableDefinition
 
     internal string[] EarlierNames { get; private protected set; } = [];
 
-    internal List<Journal.MigrationHook> Migrations { get; } = [];
+    internal List<MigrationHook> Migrations { get; } = [];
 
     internal int Ordinal { get; }
 
@@ -297,7 +294,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     )
         where TIndex : notnull
     {
-        WorldBuilder.CheckName(name, "index");
+        EngineNames.Check(name, "index");
         Open();
         if (_indexNames.Contains(name))
         {
@@ -345,7 +342,8 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     {
         Open();
         Selectors += $"owner {source};";
-        (IsPrivate, OwnerOf) = (true, selector);
+        IsPrivate = true;
+        OwnerOf = selector;
         return this;
     }
 
@@ -422,7 +420,8 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     public TableDefinition<TRow, TKey> Priority(Func<TRow, double> selector)
     {
         Open();
-        (HasPriority, PriorityOf) = (true, selector);
+        HasPriority = true;
+        PriorityOf = selector;
         return this;
     }
 
@@ -459,7 +458,8 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     public TableDefinition<TRow, TKey> PrivateFields(Func<TRow, TRow> clear)
     {
         Open();
-        (HasPrivateFields, ForClients) = (true, clear);
+        HasPrivateFields = true;
+        ForClients = clear;
         return this;
     }
 
@@ -528,7 +528,9 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     public TableDefinition<TRow, TKey> AutoKey(Func<TRow, long, TRow> withKey, Func<TRow, PeerId>? spawner = null)
     {
         Open();
-        (HasAutoKey, WithKey, SpawnerOf) = (true, withKey, spawner);
+        HasAutoKey = true;
+        WithKey = withKey;
+        SpawnerOf = spawner;
         return this;
     }
 
@@ -560,7 +562,9 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     public TableDefinition<TRow, TKey> Scoped(Scope scope)
     {
         Open();
-        (Scope, IsDurable, IsDerived) = (scope, scope == Scope.Room, scope != Scope.Room);
+        Scope = scope;
+        IsDurable = scope == Scope.Room;
+        IsDerived = scope != Scope.Room;
         return this;
     }
 
@@ -601,7 +605,9 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     )
     {
         Open();
-        (SmoothFields, _differs, Blend) = (fields, differs, blend);
+        SmoothFields = fields;
+        _differs = differs;
+        Blend = blend;
         return this;
     }
 
@@ -614,6 +620,8 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         && (IsControlled || _differs(before, after));
 
     internal override object WithoutPrivateFields(object row) => ForClients((TRow)row);
+
+    internal TableImage ImageOf(TRow[] rows) => new TableImage<TRow, TKey>(Id, Key, Codec, rows);
 
     internal override Table Create(Database database)
     {

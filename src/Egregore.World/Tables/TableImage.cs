@@ -6,9 +6,9 @@ namespace Egregore.World;
 /// All rows of a table at one instant. Rows are immutable, so this is a copy of references, and may be read on another
 /// thread.
 /// </summary>
-internal abstract class TableImage(TableDefinition definition)
+internal abstract class TableImage(uint tableId)
 {
-    public TableDefinition Definition { get; } = definition;
+    public uint TableId => tableId;
 
     public abstract int Count { get; }
 
@@ -22,8 +22,8 @@ internal abstract class TableImage(TableDefinition definition)
     public abstract int Write(int row, Span<byte> destination);
 }
 
-internal sealed class TableImage<TRow, TKey>(TableDefinition<TRow, TKey> definition, TRow[] rows)
-    : TableImage(definition)
+internal sealed class TableImage<TRow, TKey>(uint tableId, Func<TRow, TKey> key, KeyCodec<TKey> codec, TRow[] rows)
+    : TableImage(tableId)
     where TRow : class, IFlatTable<TRow>
     where TKey : notnull
 {
@@ -31,10 +31,9 @@ internal sealed class TableImage<TRow, TKey>(TableDefinition<TRow, TKey> definit
 
     public override int SizeMax(int row) => rows[row].SizeMax;
 
-    public override int KeySizeMax(int row) => definition.Codec.SizeBytes(definition.Key(rows[row]));
+    public override int KeySizeMax(int row) => codec.SizeBytes(key(rows[row]));
 
-    public override int WriteKey(int row, Span<byte> destination) =>
-        definition.Codec.Write(definition.Key(rows[row]), destination);
+    public override int WriteKey(int row, Span<byte> destination) => codec.Write(key(rows[row]), destination);
 
     public override int Write(int row, Span<byte> destination) => rows[row].Write(destination);
 }

@@ -195,7 +195,7 @@ public sealed class CallScheduler : ITransactionRunner
 
     private void Remember(in CallOutcome outcome, ReducerCall call, PeerId sender)
     {
-        if (outcome.Code == RefusalCode.None && _transactor.Db.Shared?.WasUsed == true)
+        if (outcome.Code == RefusalCode.None && _transactor.Shared?.WasUsed == true)
             _undurable.Enqueue((outcome.Transaction, call, sender));
         ForgetDurable();
     }

@@ -1,12 +1,11 @@
 using Egregore.World.Journal;
 
-namespace Egregore.World.Shared;
+namespace Egregore.World;
 
 /// <summary>
-/// One world's access to the tables that all worlds share. A reducer uses the shared rows themselves, under a lock. The
-/// world's own copy of such a table is a mirror of the rows that its players receive.
+/// How a world's transactions lock, commit and undo their changes of the tables that all worlds share.
 /// </summary>
-internal interface ISharedTables
+internal interface ISharedTables : ISharedDatabase
 {
     /// <summary>Whether the last transaction has opened a shared table.</summary>
     bool WasUsed { get; }
@@ -14,15 +13,6 @@ internal interface ISharedTables
     /// <summary>Called before a reducer runs.</summary>
     /// <param name="mayLag">Whether a rejection counts although it may have missed another node's change.</param>
     void Begin(bool mayLag);
-
-    /// <summary>The shared rows. They stay locked, in an open transaction, until <see cref="End"/>.</summary>
-    Database Open(TableDefinition table);
-
-    /// <summary>For a reducer: the name under which a player has last joined any world; null if unknown.</summary>
-    string? NameOf(PeerId player);
-
-    /// <summary>Lets a room that was loaded from a save change a module's table, which pays nothing out.</summary>
-    void AllowInCopy(Type row);
 
     /// <summary>Throws if the reducer has asked for rows that are not in memory. Its result is then void.</summary>
     void ThrowIfIncomplete();

@@ -28,6 +28,7 @@ public sealed class JournalQueue
 
     private readonly Dictionary<object, Table> _stepped = new(ReferenceEqualityComparer.Instance);
     private readonly Transactor _transactor;
+    private readonly RecordedReads _recordedReads = new();
     private readonly Database _db;
     private readonly byte[] _head;
     private readonly PartWriter _scratch = new();
@@ -74,7 +75,7 @@ public sealed class JournalQueue
         Invariant.Check(!_db.IsInTransaction && _spare.IsEmpty);
         BeforeGroup?.Invoke();
         // A player who joins, or whose call has changed shared rows, gets them with this group.
-        _db.Shared?.Update();
+        _transactor.Shared?.Update();
         if (_isSnapshotRequested)
             StoreSteps();
         (_writing, _open) = (_open, _spare);
@@ -113,7 +114,7 @@ public sealed class JournalQueue
     public void Failed(JournalGroup group, string reason)
     {
         Invariant.Check(!_db.IsInTransaction && group.Number == NextGroup);
-        _db.Shared?.Undo();
+        _transactor.Shared?.Undo();
         Recycle(group);
         Database.Undo(_open.Changes);
         Database.Undo(group.Changes);
@@ -203,7 +204,7 @@ public sealed class JournalQueue
             else
                 heldBytes += ChangeWriter.Write(change, _scratch.GetSpan(ChangeWriter.SizeMax(change)));
         }
-        var awaitsSharedRows = _db.Shared?.Prepare() == true;
+        var awaitsSharedRows = _transactor.Shared?.Prepare() == true;
         if (!awaitsSharedRows && !needsRecord)
         {
             if (call.Steps is { } steps)
@@ -217,7 +218,7 @@ public sealed class JournalQueue
             Kind = call.Kind,
             Transaction = _transactor.Transaction + 1,
             WorldTimeMs = _transactor.WorldTimeMs,
-            Reads = reads.Write(),
+            Reads = _recordedReads.Write(reads),
             RandomKey = random.Key,
             Sender = call.Sender,
             Session = call.Kind == RecordKind.Scheduled ? call.Scheduled.Number : call.Session,
@@ -230,7 +231,7 @@ public sealed class JournalQueue
         };
         _open.Add(record, _db.Changes);
         if (awaitsSharedRows)
-            _db.Shared!.Commit(_writing, _open);
+            _transactor.Shared!.Commit(_writing, _open);
         return heldBytes;
     }
 

@@ -16,10 +16,13 @@ public sealed class Replicator
     private readonly List<EmittedEvent> _events = [];
     private readonly Dictionary<PeerId, (Viewer Viewer, Position? At)> _listeners = [];
     private readonly Publisher _publisher;
+    private readonly RowHistory _history;
 
-    internal Replicator(Transactor transactor, Publisher publisher)
+    internal Replicator(Transactor transactor, Publisher publisher, RowHistory history)
     {
-        (_transactor, _publisher) = (transactor, publisher);
+        _transactor = transactor;
+        _publisher = publisher;
+        _history = history;
         publisher.ViewpointOf = transactor.Definition.Motion is null ? static _ => default(Position) : ViewpointOf;
     }
 
@@ -53,7 +56,7 @@ public sealed class Replicator
     /// <summary>Sends what has become durable since the last flush, as one delta for each session.</summary>
     public void Flush()
     {
-        _transactor.Db.Shared?.Update();
+        _transactor.Shared?.Update();
         if (_events.Count > 0)
             QueueEvents();
         Invariant.Check(!_transactor.Db.IsInTransaction);
@@ -78,11 +81,9 @@ public sealed class Replicator
     /// <summary>Queues changes and events that can no longer be undone, for the next flush.</summary>
     internal void Publish(List<RowChange> changes, List<EmittedEvent> events, long smoothTimeMs)
     {
-        var rewinds = _transactor.Definition.Motion?.RewindMs > 0;
         foreach (var change in changes)
         {
-            if (rewinds && change.Table.Definition.SmoothFields.Count > 0)
-                change.Table.TrackSmooth(change, smoothTimeMs);
+            _history.Record(change, smoothTimeMs);
             _publisher.Record(change);
             if (CallChanged is not null && change.Table.Definition == _transactor.Definition.Scheduled)
                 CallChanged((ScheduledCall?)change.Before, (ScheduledCall?)change.After);

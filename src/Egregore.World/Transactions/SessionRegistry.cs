@@ -245,7 +245,7 @@ public sealed class SessionRegistry
             _output.ReducerRejected("OnLeave", outcome.Text);
         // If the game's reducer has failed, the session ends without it.
         if (outcome.Code != RefusalCode.None)
-            outcome = Disconnect(_transactor.Definition.FindReducer(WorldBuilder.ForgetName));
+            outcome = Disconnect(_transactor.Definition.FindReducer(EngineNames.Forget));
         if (outcome.Code != RefusalCode.None)
             Disconnect(null);
         state.Ending = true;

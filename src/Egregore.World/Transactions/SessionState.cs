@@ -57,7 +57,7 @@ internal sealed class SessionState(ulong id, PeerId peer)
     }
 
     /// <summary>Writes what the journal stores of the session.</summary>
-    public void Write(Journal.PartWriter part)
+    public void Write(PartWriter part)
     {
         part.UInt64(Id);
         part.UInt64(Peer.High);
@@ -74,7 +74,7 @@ internal sealed class SessionState(ulong id, PeerId peer)
     }
 
     /// <summary>Reads a session. The result is meaningless if the reader has failed.</summary>
-    public static SessionState Read(ref Journal.PartReader part)
+    public static SessionState Read(ref PartReader part)
     {
         var id = part.UInt64();
         var peer = new PeerId(part.UInt64(), part.UInt64());

@@ -41,13 +41,16 @@ public sealed class Transactor
             Transaction = at.Transaction,
             WorldTimeMs = at.WorldTimeMs,
         };
-        (Context.Events, Context.EventBytesMax, Context.DrawnAtMs) = ([], EventBytesMax, DrawnAtMs);
+        var history = new RowHistory(Simulation);
+        Context.Events = [];
+        Context.EventBytesMax = EventBytesMax;
+        Context.History = history;
         var publisher = new Publisher(Db, _output);
         Journal = new JournalQueue(this, at, loaded.Retained);
         Sessions = new SessionRegistry(this, _output, publisher, _random, [.. loaded.Sessions]);
         Calls = new ClientCalls(this, _output);
         Scheduler = new CallScheduler(this, _output);
-        Replicator = new Replicator(this, publisher);
+        Replicator = new Replicator(this, publisher, history);
     }
 
     /// <summary>The state and the rules.</summary>
@@ -65,6 +68,13 @@ public sealed class Transactor
 
     /// <summary>Null before <see cref="EnterZone"/>.</summary>
     public ZonePartition? Zone { get; private set; }
+
+    /// <summary>Null unless the game has shared tables.</summary>
+    internal ISharedTables? Shared
+    {
+        get;
+        set => Db.Shared = field = value;
+    }
 
     /// <summary>The game's registered tables and reducers.</summary>
     public WorldDefinition Definition => Db.Definition;
@@ -200,7 +210,7 @@ public sealed class Transactor
         void Discard()
         {
             Db.UndoDurable();
-            Db.Shared?.End();
+            Shared?.End();
             Context.BeginEvents();
             Context.DiscardMoves();
         }
@@ -221,7 +231,7 @@ public sealed class Transactor
         try
         {
             Db.Reads = _reads.Begin();
-            Db.Shared?.Begin(mayLag: call.DueMs is not null || Context.IsRebuild);
+            Shared?.Begin(mayLag: call.DueMs is not null || Context.IsRebuild);
             _random.Resume(call);
             value = Simulation.Begin(
                 new Invocation(call.Reducer, call.Arguments, call.Sender)
@@ -231,7 +241,7 @@ public sealed class Transactor
             );
             if (call.Steps is { } steps)
                 Db.Changes.AddRange(steps);
-            Db.Shared?.ThrowIfIncomplete();
+            Shared?.ThrowIfIncomplete();
             if (call.Reducer is { } reducer && value.Length > reducer.BytesMax)
             {
                 throw new ReducerRejectedException(
@@ -248,12 +258,12 @@ public sealed class Transactor
             }
             heldBytes = Journal.Prepare(call, _reads, _random) + value.Length;
         }
-        catch (Exception exception) when (Db.Shared?.OutcomeOf(exception) is { } refusal)
+        catch (Exception exception) when (Shared?.OutcomeOf(exception) is { } refusal)
         {
             Simulation.Abort();
-            Db.Shared.End();
+            Shared.End();
             _random.Defer(call);
-            return refusal.IsWaiting && Db.Shared.TryBlock() ? Execute(call) : refusal;
+            return refusal.IsWaiting && Shared.TryBlock() ? Execute(call) : refusal;
         }
         catch (ReducerRejectedException rejection)
         {
@@ -270,7 +280,7 @@ public sealed class Transactor
         finally
         {
             Db.Reads = null;
-            Db.Shared?.End();
+            Shared?.End();
         }
         if (Simulation.Recorder is { } recorder)
             recorder.Commit(call);
@@ -297,12 +307,6 @@ public sealed class Transactor
         var text = exception is StepBudgetException ? "the reducer exceeded its step budget" : "the reducer failed";
         return new(RefusalCode.Internal, text, 0);
     }
-
-    /// <summary>The server time of the smoothed fields that a player drew when it made its newest step.</summary>
-    private long? DrawnAtMs(PeerId player) =>
-        Simulation.Avatars.Rewind?.ViewDelayMsOf(player) is { } delayMs
-            ? HostTimeMs - Math.Min(Simulation.Avatars.Rules.RewindMs, delayMs + Definition.SmoothDelayMs)
-            : null;
 
     private sealed class NoOutput : ITransactorOutput
     {

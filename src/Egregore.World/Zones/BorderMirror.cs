@@ -67,7 +67,7 @@ public sealed class BorderMirror
             where table.Definition.IsControlled
             from row in table.Objects
             where table.SeatOf(row) is { } seat && _transactor.Simulation.Avatars.Get(seat) is null
-            where !_transactor.Db.IsLocal!(table, row)
+            where !_transactor.Db.Partition!.Owns(table, row)
             select (table, row)
         ).ToArray();
         if (copies.Length > 0)
@@ -133,7 +133,7 @@ public sealed class BorderMirror
                 continue;
             var before = table.FindBytes(changes.Key);
             // A game may have used one key in both zones.
-            if (before is not null && _transactor.Db.IsLocal!(table, before))
+            if (before is not null && _transactor.Db.Partition!.Owns(table, before))
             {
                 named.Add(before);
             }

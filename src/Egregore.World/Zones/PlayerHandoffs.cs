@@ -197,7 +197,7 @@ public sealed class PlayerHandoffs
         {
             var (table, row) = ZonePartition.ReadLossless(_transactor.Db, changes.Table, changes.Row);
             // A copy gives way. It may be this very row, with its previous player.
-            if (table.FindBytes(changes.Key) is { } known && _transactor.Db.IsLocal!(table, known))
+            if (table.FindBytes(changes.Key) is { } known && _transactor.Db.Partition!.Owns(table, known))
             {
                 throw new ReducerRejectedException(
                     $"{table.Definition.Name}: a row of player {player} has a key that is already used in the next zone"

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Egregore.Protocol;
+using Egregore.World.Journal;
 
 namespace Egregore.World.Zones;
 
@@ -8,7 +9,7 @@ namespace Egregore.World.Zones;
 /// beyond its borders are read-only copies.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ZonePartition
+public sealed class ZonePartition : IPartition
 {
     /// <summary>
     /// The minimum side length of a zone, in cells. It leaves room for a border strip on each side, and an interior.
@@ -32,11 +33,7 @@ public sealed class ZonePartition
         Map = new ZoneMap(game.ZoneCells, zone);
         Players = new PlayerHandoffs(transactor, Map);
         Borders = new BorderMirror(transactor, Map, Players);
-        _db.Zone = zone;
-        _db.Guard = Guard;
-        _db.GuardPlayer = Guard;
-        _db.IsLocal = (table, row) => IsHere(HomeOf(table, row));
-        _db.IsPlayerLocal = player => IsHere(Players.HomeOf(player));
+        _db.Partition = this;
         // Ghosts may have left while this zone was down.
         Borders.RemoveGhosts(Players.Known, nowMs);
     }
@@ -84,11 +81,21 @@ public sealed class ZonePartition
     internal static (Table Table, object Row) ReadLossless(Database db, uint tableId, ReadOnlySpan<byte> bytes) =>
         db.Find(tableId) is { } table
         && table.ReadRow(bytes) is { } row
-        && !Journal.StoredRecord.Read(table.Definition.Layout, bytes).IsIncomplete
+        && !StoredRecord.Read(table.Definition.Layout(), bytes).IsIncomplete
             ? (table, row)
             : throw new ReducerRejectedException("the other zone runs another version of the game");
 
-    private void Guard(Table table, object row)
+    bool IPartition.Owns(Table table, object row) => IsHere(HomeOf(table, row));
+
+    bool IPartition.Owns(PeerId player) => IsHere(Players.HomeOf(player));
+
+    PeerId IPartition.ResidentId(ulong random) => ZoneIdentity.ResidentId(_db, Map.Here, random);
+
+    ulong IPartition.CallNumberBits() => ZoneIdentity.CallNumberBits(_db, Map.Here);
+
+    void IPartition.RequireOwn(PeerId player) => Guard(player);
+
+    void IPartition.RequireOwn(Table table, object row)
     {
         if (table.HomeCellOf(row) is { } cell)
             Guard(Map.Of(cell));

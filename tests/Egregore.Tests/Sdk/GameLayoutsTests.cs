@@ -62,7 +62,7 @@ public sealed class GameLayoutsTests
         Assert.Equal("reducer r1200", Define<MigrationTests.V2.Sample>(1_200, 1).FindMismatch(client.Span));
 
         static GameLayouts Define<T>(int first, int count)
-            where T : class, Protocol.IFlatTable<T> => new(WorldDefinition.Create("huge", 1, world =>
+            where T : class, Protocol.IFlatTable<T> => new(WorldBuilder.Define("huge", 1, world =>
                 {
                     foreach (var number in Enumerable.Range(first, count))
                         world.Reducer<T>($"r{number}", (_, _) => { });

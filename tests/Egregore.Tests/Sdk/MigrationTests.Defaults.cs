@@ -19,7 +19,7 @@ public sealed partial class MigrationTests
             ["", Awkward, Awkward],
             new GameRun(new Noted(), store).Db.Rows<Noted.Purse>().Select(row => row.Note)
         );
-        var plan = SchemaPlan.Preview(WorldDefinition.Of(new Owned()), store);
+        var plan = WorldRecovery.Preview(WorldDefinition.Of(new Owned()), store);
         Assert.Contains(
             "{ Id = 1, Gold = 12, Note =  } becomes { Id = 1, Note = , Player = 00000000000000010000000000000001, "
                 + "At = (1.5, 2, 0), Suit = Hearts, IsNew = true }",

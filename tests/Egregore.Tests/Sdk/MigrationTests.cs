@@ -95,7 +95,7 @@ public sealed partial class MigrationTests : IDisposable
         var replay = JournalReplay.Run(definition, store);
         Assert.Equal((true, 1), (replay.IsEqual, replay.Transactions));
         Assert.Equal(run.Db.StateHash(), new GameRun(new V2(), store).Db.StateHash());
-        Assert.True(SchemaPlan.Preview(definition, store).IsEmpty);
+        Assert.True(WorldRecovery.Preview(definition, store).IsEmpty);
         // No snapshot with the old rows is left for a damaged journal to fall back on.
         Assert.Single(store.Snapshots());
         Assert.Contains("rows", Refusal(new V1(), store), StringComparison.Ordinal);
@@ -116,7 +116,7 @@ public sealed partial class MigrationTests : IDisposable
             }
             using var store = Store();
             // Until the snapshot is complete, the old version can still start.
-            Assert.Equal(isDone, SchemaPlan.Preview(WorldDefinition.Of(new V1()), store).IsRefused);
+            Assert.Equal(isDone, WorldRecovery.Preview(WorldDefinition.Of(new V1()), store).IsRefused);
             AssertConverted(new GameRun(new V2(), store).Db);
             Assert.True(JournalReplay.Run(WorldDefinition.Of(new V2()), store).IsEqual);
         }
@@ -130,7 +130,7 @@ public sealed partial class MigrationTests : IDisposable
         SchemaPlan plan;
         using (var store = Store())
         {
-            plan = SchemaPlan.Preview(WorldDefinition.Of(new V2()), store);
+            plan = WorldRecovery.Preview(WorldDefinition.Of(new V2()), store);
         }
 
         Assert.Subset(
@@ -180,7 +180,7 @@ public sealed partial class MigrationTests : IDisposable
                 return;
             }
             Assert.Contains(advice, Refusal(next, store), StringComparison.Ordinal);
-            Assert.True(SchemaPlan.Preview(WorldDefinition.Of(next), store).IsRefused);
+            Assert.True(WorldRecovery.Preview(WorldDefinition.Of(next), store).IsRefused);
         }
         Assert.Equal(before, File.ReadAllBytes(Journal));
     }

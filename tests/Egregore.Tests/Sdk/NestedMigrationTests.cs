@@ -195,7 +195,7 @@ public sealed class NestedMigrationTests : IDisposable
             .Select(name => db.Find(name)!)
             .SelectMany(
                 table => table.Objects,
-                (table, row) => StoredRecord.Read(table.Definition.Layout, Encode(table, row))
+                (table, row) => StoredRecord.Read(table.Definition.Layout(), Encode(table, row))
             );
         var call = (ScheduledCall)db.Find("$scheduled")!.Objects.Single();
         var arguments = TypeLayout.Of(db.Definition.FindReducer("give")!.Arguments!);

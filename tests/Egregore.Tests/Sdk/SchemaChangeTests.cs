@@ -103,7 +103,7 @@ public sealed class SchemaChangeTests : IDisposable
             var refusal = Assert.Throws<SchemaRefusedException>(() => Open(next));
             using (var store = new SqliteJournalStore(Journal))
             {
-                Assert.True(SchemaPlan.Preview(WorldDefinition.Of(next), store).IsRefused);
+                Assert.True(WorldRecovery.Preview(WorldDefinition.Of(next), store).IsRefused);
             }
             Assert.Contains(advice, refusal.Message, StringComparison.Ordinal);
             Assert.DoesNotContain("deprecate", refusal.Message, StringComparison.Ordinal);

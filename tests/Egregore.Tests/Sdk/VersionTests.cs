@@ -61,7 +61,7 @@ public sealed partial class VersionTests : IDisposable
         }
         using (var store = new SqliteJournalStore(path))
         {
-            var plan = SchemaPlan.Preview(WorldDefinition.Of(new Other()), store);
+            var plan = WorldRecovery.Preview(WorldDefinition.Of(new Other()), store);
             Assert.True(plan.IsRefused);
             var run = new GameRun(new Second(), store);
             var hero = Assert.Single(run.Db.Table<Second.Hero, int>().Rows);

@@ -242,7 +242,7 @@ public sealed class JournalTests
     }
 
     /// <summary>The same tables, but items count double and cannot be taken.</summary>
-    private static WorldDefinition ChangedGame() => WorldDefinition.Create("test-game", 2, world =>
+    private static WorldDefinition ChangedGame() => WorldBuilder.Define("test-game", 2, world =>
         {
             world.Table<Block, long>("block", block => block.Key);
             world.Table<Friend, ulong>("friend", friend => friend.Id);

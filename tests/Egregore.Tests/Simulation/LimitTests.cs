@@ -15,7 +15,7 @@ public sealed class LimitTests
     public void Range_of_a_table(int units, bool fits)
     {
         var error = Record.Exception(() =>
-            WorldDefinition.Create("range", 1, world =>
+            WorldBuilder.Define("range", 1, world =>
                 world.Table<Block, long>("block", block => block.Key).Cell(_ => new Cell(0, 0)).WithinRange(units)
             )
         );

@@ -125,7 +125,7 @@ public sealed class PlaceTests : IDisposable
 
         public int TickRateHz => 20;
 
-        public WorldDefinition Build() => WorldDefinition.Create("place-game", 1, Define);
+        public WorldDefinition Build() => WorldBuilder.Define("place-game", 1, Define);
 
         private void Define(WorldBuilder world)
         {

@@ -120,7 +120,7 @@ public sealed class RandomTests
     {
         public List<ulong> Drawn { get; } = [];
 
-        public WorldDefinition Build() => WorldDefinition.Create("dice", 1, Define);
+        public WorldDefinition Build() => WorldBuilder.Define("dice", 1, Define);
 
         private void Define(WorldBuilder world)
         {

@@ -121,7 +121,7 @@ public sealed partial class ReplicationTests
         static (int OwnerChecks, int Messages) Publish(ulong viewers)
         {
             var checks = 0;
-            var definition = WorldDefinition.Create("owned", 1, world =>
+            var definition = WorldBuilder.Define("owned", 1, world =>
             {
                 var items = world.Table<Item, ulong>("item", item => item.Id).OwnedBy(OwnerOf);
                 world.Reducer<Item>("put", (ctx, item) => ctx.Db.Table(items).Put(item));

@@ -10,7 +10,7 @@ public sealed class SchemaPlanTests
     {
         var world = Played();
         var later = LaterGame(Items.Gone);
-        var preview = SchemaPlan.Preview(later, world.Store);
+        var preview = WorldRecovery.Preview(later, world.Store);
         Assert.False(preview.IsRefused);
         Assert.Equal(
             [
@@ -27,7 +27,7 @@ public sealed class SchemaPlanTests
         var block = Assert.Single(recovered.Transactor.Db.Table<Two.Block, long>().Rows);
         Assert.Equal((5L, (byte)2, 15), (block.Key, block.Kind, block.Light));
         // The plan is applied once, and a version that has the table again finds its rows.
-        Assert.True(SchemaPlan.Preview(later, world.Store).IsEmpty);
+        Assert.True(WorldRecovery.Preview(later, world.Store).IsEmpty);
         recovered = WorldRecovery.Open(LaterGame(Items.AsBefore), world.Store, new Output());
         Assert.Contains(recovered.Schema.Steps, step =>
             step is { Table: "item", Text: "was added again; its old rows are restored" }
@@ -132,7 +132,7 @@ public sealed class SchemaPlanTests
         Changed,
     }
 
-    private static WorldDefinition LaterGame(Items items) => WorldDefinition.Create("test-game", 2, world =>
+    private static WorldDefinition LaterGame(Items items) => WorldBuilder.Define("test-game", 2, world =>
         {
             world.Table<Two.Block, long>("block", block => block.Key);
             world.Table<Two.Chest, ulong>("chest", chest => chest.Id);

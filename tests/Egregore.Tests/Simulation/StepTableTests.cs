@@ -26,7 +26,7 @@ public sealed class StepTableTests
     [InlineData("rule")]
     public void A_step_that_reads_hidden_rows_is_told_why_it_cannot(string how)
     {
-        var game = WorldDefinition.Create("private", 1, world =>
+        var game = WorldBuilder.Define("private", 1, world =>
         {
             var items = world.Table<Item, ulong>("item", item => item.Id);
             _ = how switch

@@ -23,7 +23,7 @@ public sealed class TestGame
         return (game, game.Build());
     }
 
-    public WorldDefinition Build() => WorldDefinition.Create("test-game", 1, Define);
+    public WorldDefinition Build() => WorldBuilder.Define("test-game", 1, Define);
 
     private void Define(WorldBuilder world)
     {

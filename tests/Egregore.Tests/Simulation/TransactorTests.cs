@@ -481,7 +481,7 @@ public sealed class TransactorTests
     {
         public List<long> Times { get; } = [];
 
-        public WorldDefinition Build() => WorldDefinition.Create("loop", 1, Define);
+        public WorldDefinition Build() => WorldBuilder.Define("loop", 1, Define);
 
         private void Define(WorldBuilder world) => world.Reducer<Later>("step", (ctx, args) =>
             {

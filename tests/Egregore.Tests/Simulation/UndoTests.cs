@@ -90,7 +90,7 @@ public sealed class UndoTests
                 ((IMotion)world.Motion).Start(player, state);
                 _simulation.Avatars.Set(player, state);
                 _simulation.Avatars.Get(player)!.Inputs = new RandomInputs(seed + (int)player.Low);
-                RunHook(new ReducerCall(WorldBuilder.ConnectName, default), player);
+                RunHook(new ReducerCall(EngineNames.Connect, default), player);
             }
 
             RowsWritten = 0;

@@ -93,7 +93,7 @@ public sealed class ZoneTests
         string? refusal
     )
     {
-        var earlier = WorldDefinition.Create("coins", 1, world =>
+        var earlier = WorldBuilder.Define("coins", 1, world =>
         {
             world.SystemTable<LandDeed, string>("$deeds", deed => deed.Quarter);
             world.Zones(SideCells);
@@ -112,7 +112,7 @@ public sealed class ZoneTests
         var game = new CoinGame().Build();
         var failure = Record.Exception(() => WorldRecovery.Open(game, store, new Output()));
 
-        Assert.Equal(refusal is not null, SchemaPlan.Preview(game, store).IsRefused);
+        Assert.Equal(refusal is not null, WorldRecovery.Preview(game, store).IsRefused);
         if (refusal is null)
             Assert.Null(failure);
         else
@@ -123,7 +123,7 @@ public sealed class ZoneTests
     private static Transactor OpenZone<TRow>(ZoneId at, PeerId player)
         where TRow : class, IFlatTable<TRow>
     {
-        var game = WorldDefinition.Create("coins", 1, world =>
+        var game = WorldBuilder.Define("coins", 1, world =>
         {
             var rows = world.Table<TRow, PeerId>("row", _ => player);
             world.Reducer<TRow>("put", (ctx, row) => ctx.Db.Table(rows).Insert(row));
@@ -139,7 +139,7 @@ public sealed class ZoneTests
     {
         public TableDefinition<Block, long> Coins { get; private set; } = null!;
 
-        public WorldDefinition Build() => WorldDefinition.Create("coins", 1, Define);
+        public WorldDefinition Build() => WorldBuilder.Define("coins", 1, Define);
 
         private void Define(WorldBuilder world)
         {

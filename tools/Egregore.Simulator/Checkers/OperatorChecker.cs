@@ -39,7 +39,7 @@ internal sealed class OperatorChecker(Stage stage, ServerRows server)
         var world = stage.World.World(device.WorldName);
         var hasRole =
             stage.Features.Has(Features.Accounts)
-            && StoredAccounts.Find(world.Transactor.Db, device.Id).Roles.Contains(Passports.Role);
+            && world.Transactor.Context.AccountOf(device.Id).Roles.Contains(Passports.Role);
         if (hasRole != stage.Operator.Mayors.GetValueOrDefault(device.Id))
             return "a world has not heard of a change of roles";
 

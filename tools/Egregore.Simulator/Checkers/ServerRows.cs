@@ -37,7 +37,7 @@ internal sealed class ServerRows(TestWorld test)
             .. from one in Worlds
             let db = one.World.Transactor.Db
             from row in In<TRow>(db)
-            where db.IsLocal?.Invoke(TableOf<TRow>(db)!, row) ?? true
+            where db.Partition?.Owns(TableOf<TRow>(db)!, row) ?? true
             select (one.Name, row),
         ];
 

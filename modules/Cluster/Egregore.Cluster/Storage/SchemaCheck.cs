@@ -33,7 +33,7 @@ internal sealed class SchemaCheck(WorldDefinition definition, NpgsqlDataSource d
         foreach (var world in await data.QueryAsync<string>(Samples, new { HostedWorlds.Main }, cancel))
         {
             using var store = PgJournalStore.OpenToRead(data, world);
-            if (SchemaPlan.Preview(definition, store, isInUse: isInUse) is { IsRefused: true } plan)
+            if (WorldRecovery.Preview(definition, store, isInUse: isInUse) is { IsRefused: true } plan)
                 throw plan.ToException($"the cluster's world {world}");
         }
     }

@@ -1,3 +1,4 @@
+using Egregore.World;
 using Egregore.World.Journal;
 
 namespace Egregore.Server.Core.Shared;

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Egregore.World;
-using Egregore.World.Shared;
 
 namespace Egregore.Server.Core.Shared;
 

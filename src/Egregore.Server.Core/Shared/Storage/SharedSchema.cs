@@ -57,7 +57,7 @@ internal sealed class SharedSchema
     /// <param name="game">An instance that no world uses.</param>
     /// <param name="seed">The worlds' seed.</param>
     public static WorldDefinition Define(Game game, ulong seed = 0) =>
-        WorldDefinition.Create(
+        WorldBuilder.Define(
             game.Name,
             game.Version,
             world =>
@@ -155,7 +155,7 @@ internal sealed class SharedSchema
     private SnapshotTarget Load(byte[] schema, bool loadsRows, bool isInUse)
     {
         var reader = new PartReader(schema);
-        if (!SnapshotReader.TryReadHeader(reader.Raw(reader.UInt32()), out var header))
+        if (!StoredSnapshotReader.TryReadHeader(reader.Raw(reader.UInt32()), out var header))
             throw StoredRow.Damaged("the schema");
         while (!reader.IsEnd)
             _layouts[reader.UInt32()] = reader.Text();

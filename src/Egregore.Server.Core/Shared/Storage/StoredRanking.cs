@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
 using Egregore.World;
-using Egregore.World.Shared;
 
 namespace Egregore.Server.Core.Shared;
 

@@ -2,20 +2,6 @@ using Egregore.Protocol;
 
 namespace Egregore.World.Journal;
 
-/// <summary>A game's <c>[Migration]</c> method.</summary>
-/// <param name="From">The version of the table whose rows it takes.</param>
-/// <param name="Method">Its name.</param>
-/// <param name="Parameters">The schema of its parameters.</param>
-/// <param name="Optional">The numbers of the parameters that have a default.</param>
-/// <param name="Run">Takes the encoded parameters, and returns the new row or null.</param>
-internal sealed record MigrationHook(
-    int From,
-    string Method,
-    TableSchema Parameters,
-    int[] Optional,
-    Func<byte[], object?> Run
-);
-
 /// <summary>Stored data cannot be converted; the message says why, and what to do.</summary>
 #pragma warning disable CA1032, CA1064 // It never escapes from recovery, which turns it into a step of the plan.
 internal sealed class MigrationException(string table, string message) : Exception(message)
@@ -42,7 +28,7 @@ internal sealed class TableMigration
         if (stored.Version == table.Version)
         {
             Steps = LayoutComparison.OfRows(_layout, table);
-            _converter = LayoutComparison.Widens(Steps) ? row => row.Write(table.Layout) : null;
+            _converter = LayoutComparison.Widens(Steps) ? row => row.Write(table.Layout()) : null;
             return;
         }
         _hook = table.Migrations.Find(hook => hook.From == stored.Version);
@@ -148,7 +134,7 @@ internal sealed class TableMigration
                 var table = db.Find(Table.Id)!;
                 var encoded = new byte[table.RowSizeMax(row)];
                 table.WriteRow(row, encoded);
-                Example = $"{Read(bytes)} becomes {StoredRecord.Read(Table.Layout, encoded)}";
+                Example = $"{Read(bytes)} becomes {StoredRecord.Read(Table.Layout(), encoded)}";
             }
             return row;
         }

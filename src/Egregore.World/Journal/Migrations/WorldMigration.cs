@@ -10,12 +10,12 @@ internal sealed class WorldMigration
 {
     private const int HandoffBytesMax = 6 << 20;
 
-    private readonly SnapshotHeader _stored;
+    private readonly StoredSnapshotHeader _stored;
     private readonly WorldDefinition _definition;
     private readonly Dictionary<string, (string Name, TypeLayout Old, TypeLayout Now)> _calls = [];
     private bool _hasConvertedCalls;
 
-    public WorldMigration(SnapshotHeader stored, WorldDefinition definition)
+    public WorldMigration(StoredSnapshotHeader stored, WorldDefinition definition)
     {
         (_stored, _definition) = (stored, definition);
         var unclaimed = stored.Tables.ToList();

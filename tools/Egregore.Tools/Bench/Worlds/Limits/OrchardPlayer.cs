@@ -137,7 +137,7 @@ internal sealed class OrchardPlayer(LightSocket socket, Position ground, int ind
 
     private void Acknowledge(ReadOnlySpan<byte> delta)
     {
-        var reader = new World.Journal.PartReader(delta);
+        var reader = new PartReader(delta);
         if (DeltaHeader.Read(ref reader).Ack is > 0 and var number)
             Send(Kind.DeltaAck, BitConverter.GetBytes(number));
     }
