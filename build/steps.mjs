@@ -1,6 +1,6 @@
 // The steps that build the engine and the arena in a clone. Each does nothing if its output is up to date.
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dotnet, inClone, isStale, npm, read, remove, say, touch } from './system.mjs';
 
 export const RELEASE = ['-c', 'Release', '-nologo', '-v', 'quiet'];
@@ -24,11 +24,13 @@ export function installNpm(...folders) {
   }
 }
 
-/** The engine's pages. Build them before the modules' assemblies, which embed web/dist-modules. */
+/** The pages of the engine and the modules. Build them before the modules' assemblies, which embed theirs. */
 export function buildWeb() {
   installNpm('web');
   npm('web', 'run --silent generate');
-  if (!isStale(inClone(CLIENT), ['web'])) return;
+  const ofModules = readdirSync(inClone('modules')).map((name) => `modules/${name}/web`);
+  const folders = ['web', ...ofModules.filter((folder) => existsSync(inClone(folder)))];
+  if (!isStale(inClone(CLIENT), folders)) return;
   say('building the pages');
   npm('web', 'run --silent build');
 }

@@ -1,18 +1,19 @@
-// Writes the pages' TypeScript for the engine's schemas. The npm scripts run this first; its output is not committed.
-// It reads only the subset of the schema language that these files use, so that building needs no flatc. The tests
-// compare the results with flatc and with the server's bytes.
+// Writes the pages' TypeScript for the schemas of the engine and the modules. The npm scripts run this first; its
+// output is not committed. It reads only the subset of the schema language that these files use, so that building
+// needs no flatc. The tests compare the results with flatc and with the server's bytes.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { posix } from 'node:path';
+import { MODULES } from './modules.mjs';
 
 const SCHEMAS = {
   'src/wire/egregore_generated.ts': '../src/Egregore.Protocol/egregore.fbs',
   'src/client/shared_generated.ts': '../modules/SharedState/Egregore.SharedState/shared.fbs',
-  'src/modules/content/content_generated.ts': '../modules/Content/Egregore.Content/content.fbs',
-  'src/modules/content/sharing_generated.ts': '../modules/Content/Egregore.Content/sharing.fbs',
-  'src/modules/hosts/friends_generated.ts': 'src/modules/hosts/friends.fbs',
-  'src/modules/photos/photos_generated.ts': '../modules/Photos/Egregore.Photos.Server/photos.fbs',
-  'src/modules/voice/voice_generated.ts': '../modules/Voice/Egregore.Voice.Server/voice.fbs',
 };
+for (const { name, schemas } of MODULES) {
+  const folder = `../modules/${name}/web`;
+  for (const schema of schemas)
+    SCHEMAS[`${folder}/${posix.basename(schema, '.fbs')}_generated.ts`] = posix.join(folder, schema);
+}
 const FRAME = '../src/Egregore.Browser/Format/FrameFormat.cs';
 const NEIGHBOUR = '../src/Egregore.Client.Core/Replication/Neighbour.cs';
 
@@ -131,8 +132,9 @@ function tableOf(name, body, types) {
 for (const [path, schema] of Object.entries(SCHEMAS)) {
   const found = read(schema).matchAll(/\b(enum|union|struct|table) (\w+)(?: : (\w+))?(?: \(public\))? \{([^}]*)\}/g);
   const types = new Map([...found].map(([, kind, name, base, body]) => [name, { kind, base, body }]));
+  const source = path.startsWith('src/') ? posix.relative(posix.dirname(path), 'src') : '@web/src';
   write(path, schema, [
-    `import { table, type Table } from './${posix.relative(posix.dirname(path), 'src/wire/table')}';`,
+    `import { table, type Table } from '${source}/wire/table';`,
     ...[...types].flatMap(([name, { kind, body }]) => {
       if (kind === 'table') return tableOf(name, body, types);
       return kind === 'struct' ? [] : `export enum ${name} {${kind === 'union' ? ' None,' : ''}${body}}`;

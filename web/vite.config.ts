@@ -1,8 +1,10 @@
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { brotliCompressSync } from 'node:zlib';
 import { Features } from 'lightningcss';
 import { build, type Plugin, type Rolldown } from 'vite';
 import { defineConfig } from 'vitest/config';
+import { moduleImports, MODULES, type Entries } from './modules.mjs';
 
 /** Writes a `.br` file beside each text file. It is a quarter smaller than a server's on-the-fly compression. */
 const compressed: Plugin = {
@@ -77,8 +79,14 @@ const client: Plugin = {
   },
 };
 
-/** Entry points by name. A page is served at `/NAME`, and a script at `/NAME.js`. */
-type Entries = Record<string, string>;
+/** Builds the modules before the engine, since build/steps.mjs takes the time of /egregore.js as that of all pages. */
+const modules: Plugin = {
+  name: 'modules',
+  apply: 'build',
+  async buildStart() {
+    for (const { name } of MODULES) await build({ configFile: path('vite.config.ts'), mode: name });
+  },
+};
 
 const ENGINE: Entries = {
   appeal: 'appeal.html',
@@ -86,48 +94,26 @@ const ENGINE: Entries = {
 };
 
 /**
- * `vite build --mode NAME` builds src/modules/NAME, with the files in its folder `public`, to dist-modules/NAME. The
- * module's server assembly embeds the result (modules/ServerModule.props).
+ * `vite build` builds everything. `vite build --mode NAME` builds only modules/NAME/web, with the files in its folder
+ * `public`, to its folder `dist`. The module's server assembly embeds the result (modules/ServerModule.props).
  */
-const MODULES: Record<string, Entries> = {
-  accounts: { account: 'account.html', 'modules/accounts': 'session.ts' },
-  content: {
-    studio: 'studio.html',
-    content: 'content.ts',
-    'studio-worker': 'worker.ts',
-    'modules/content/panel': 'panel.ts',
-  },
-  helpers: { lend: 'lend.html', 'modules/helpers': 'play.ts', 'modules/helpers/panel': 'panel.ts' },
-  hosts: {
-    'modules/hosts': 'main.ts',
-    'modules/hosts/anonymous': 'anonymous.ts',
-    'modules/hosts/start': 'start.ts',
-    'modules/hosts/installed': 'installed.ts',
-  },
-  npcs: { 'modules/dialogs': 'dialogs.ts', 'modules/npcs/panel': 'panel.ts' },
-  payments: { market: 'market.html', 'modules/wallet': 'wallet.ts', 'modules/payments/panel': 'panel.ts' },
-  photos: { 'modules/photos': 'main.ts' },
-  physics: { 'modules/physics/panel': 'panel.ts' },
-  voice: { 'modules/voice': 'main.ts' },
-};
-
 export default defineConfig(({ mode }) => {
-  const [entries, root, outDir] =
-    mode in MODULES ? [MODULES[mode]!, `src/modules/${mode}`, `dist-modules/${mode}`] : [ENGINE, '.', 'dist'];
+  const module = MODULES.find(({ name }) => name === mode);
+  const { entries, folder } = module ?? { entries: ENGINE, folder: path('.') };
   return {
     appType: 'mpa',
-    root: path(root),
+    root: folder,
     // Relative addresses, so that a proxy can serve everything under a path prefix.
     base: './',
-    plugins: [!(mode in MODULES) && client, compressed],
+    plugins: [moduleImports(), !module && [modules, client], compressed],
     build: {
       target: 'es2022',
-      outDir: path(outDir),
-      emptyOutDir: true,
       rolldownOptions: {
-        input: Object.fromEntries(Object.entries(entries).map(([name, file]) => [name, path(`${root}/${file}`)])),
+        input: Object.fromEntries(Object.entries(entries).map(([name, file]) => [name, join(folder, file)])),
         // SWR marks its files for React's server components, which the console does not use.
         onLog: (level, log, write) => void (log.code === 'MODULE_LEVEL_DIRECTIVE' || write(level, log)),
+        // The plugins above run whole builds, which would be reported as slow.
+        checks: { bundlerTimings: false },
         preserveEntrySignatures: 'exports-only',
         output: {
           entryFileNames: ({ name }) => (entries[name]?.endsWith('.ts') ? `${name}.js` : 'assets/[name]-[hash].js'),
@@ -136,7 +122,12 @@ export default defineConfig(({ mode }) => {
       assetsInlineLimit: 0,
       chunkSizeWarningLimit: 800,
     },
-    worker: { format: 'es' },
-    test: { include: ['test/**/*.test.ts'], environment: 'node', testTimeout: 60_000, hookTimeout: 60_000 },
+    worker: { format: 'es', plugins: () => [moduleImports()] },
+    test: {
+      include: ['test/**/*.test.ts', '../modules/*/web/test/**/*.test.ts'],
+      environment: 'node',
+      testTimeout: 60_000,
+      hookTimeout: 60_000,
+    },
   };
 });

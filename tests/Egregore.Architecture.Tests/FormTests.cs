@@ -5,17 +5,7 @@ public sealed class FormTests
 {
     private const int ColumnsMax = 120;
     private static readonly string[] Endings = [".cs", ".ts", ".mjs", ".fbs", ".gd", ".md"];
-    private static readonly string[] NotOurs =
-    [
-        "obj",
-        "bin",
-        "node_modules",
-        "artifacts",
-        "dist",
-        "dist-modules",
-        "data",
-        "addons",
-    ];
+    private static readonly string[] NotOurs = ["obj", "bin", "node_modules", "artifacts", "dist", "data", "addons"];
 
     [Fact]
     public void Lines_end_at_120_columns()

@@ -28,9 +28,7 @@ it("reads only fields that the server's records have", () => {
     .map(read)
     .join('')
     .replaceAll(/\/\/\/.*\n/g, '');
-  const pages = ['console/types.ts', 'modules/helpers/report.ts', 'modules/physics/panel.ts'].map((file) =>
-    read(`web/src/${file}`),
-  );
+  const pages = ['web/src/console/types.ts', 'modules/Helpers/web/report.ts', 'modules/Physics/web/panel.ts'].map(read);
   const interfaces = [...pages.join('').matchAll(/^export interface (\w+) \{(.*?)^\}/gms)];
   expect(interfaces.length).toBeGreaterThan(30);
   for (const [, name, body] of interfaces) {

@@ -1,13 +1,13 @@
-import type { Account, EgregoreError } from '../../../npm/api';
-import { describe } from '../../client/login';
-import { showBrand } from '../../ui/brand';
-import { text } from '../../ui/table';
-import { cryptoStart } from '../../edge/crypto';
-import { device } from '../../edge/device';
-import { messageOf } from '../../edge/errors';
-import { importScript } from '../../edge/http';
-import type { Refused } from '../../edge/session';
-import { SIGN_IN_REDIRECT, restoreQuery, tabValue } from '../../edge/store';
+import type { Account, EgregoreError } from '@web/npm/api';
+import { describe } from '@web/src/client/login';
+import { showBrand } from '@web/src/ui/brand';
+import { text } from '@web/src/ui/table';
+import { cryptoStart } from '@web/src/edge/crypto';
+import { device } from '@web/src/edge/device';
+import { messageOf } from '@web/src/edge/errors';
+import { importScript } from '@web/src/edge/http';
+import type { Refused } from '@web/src/edge/session';
+import { SIGN_IN_REDIRECT, restoreQuery, tabValue } from '@web/src/edge/store';
 import './account.css';
 import type { AccountPage, AccountSection } from './section';
 import { connect } from './session';
@@ -168,5 +168,5 @@ function dayOf(ms: number): string {
 async function loadWallet(page: AccountPage): Promise<AccountSection | null> {
   if (!(await describe()).modules.includes('payments')) return null;
   const script = device.address('/modules/wallet.js');
-  return (await importScript<typeof import('../payments/wallet')>(script)).createSection(device, page);
+  return (await importScript<typeof import('../../Payments/web/wallet')>(script)).createSection(device, page);
 }

@@ -1,6 +1,6 @@
-import { send } from '../../edge/http';
-import { rememberName } from '../../edge/store';
-import { byline } from '../../ui/byline';
+import { send } from '@web/src/edge/http';
+import { rememberName } from '@web/src/edge/store';
+import { byline } from '@web/src/ui/byline';
 import { element } from './dom';
 import { world } from './session';
 

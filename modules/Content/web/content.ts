@@ -1,4 +1,4 @@
-import type { Module } from '../../client/main';
+import type { Module } from '@web/src/client/main';
 import { draw } from './picture';
 import { readResponse, writeRequest, type AssetInfo, type Reply, type Request } from './wire';
 

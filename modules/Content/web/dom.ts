@@ -1,4 +1,4 @@
-import { button, h } from '../../ui/dom';
+import { button, h } from '@web/src/ui/dom';
 
 export { button, h };
 

@@ -1,4 +1,4 @@
-import type { Given } from '../../wire/table';
+import type { Given } from '@web/src/wire/table';
 import { FieldForm, FieldValue, ValueKind } from './content_generated';
 
 /** A `FieldValue` of content.fbs as plain data. Texts, enum members and grids are strings. */

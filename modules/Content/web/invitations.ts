@@ -1,10 +1,10 @@
-import type { GameDescription } from '../../client/description';
-import type { World } from '../../client/main';
-import { concat } from '../../edge/bytes';
-import { importScript, send } from '../../edge/http';
-import type { Meeting } from '../hosts/types';
+import type { GameDescription } from '@web/src/client/description';
+import type { World } from '@web/src/client/main';
+import { concat } from '@web/src/edge/bytes';
+import { importScript, send } from '@web/src/edge/http';
+import type { Meeting } from '../../Hosts/web/types';
 
-type Script = typeof import('../hosts/anonymous');
+type Script = typeof import('../../Hosts/web/anonymous');
 
 /** A code without signals is a player's id. */
 export const ID_BYTES = 16;

@@ -1,5 +1,5 @@
-import { kernelProblem } from '../helpers/problem';
-import type { FromRunner, Ran, ToRunner } from '../helpers/pool';
+import { kernelProblem } from '../../Helpers/web/problem';
+import type { FromRunner, Ran, ToRunner } from '../../Helpers/web/pool';
 import { readStored, writeStored } from './storage';
 
 /** A generator or a validator that the player has added (docs/guides/content-kernels.md). It runs only here. */
@@ -86,7 +86,7 @@ export class InstalledKernels {
 
   async #run({ name, module }: Installed, input: Uint8Array): Promise<Uint8Array> {
     const isStarted = this.#worker !== null;
-    this.#worker ??= new Worker(new URL('../helpers/runner.worker.ts', import.meta.url), { type: 'module' });
+    this.#worker ??= new Worker(new URL('../../Helpers/web/runner.worker.ts', import.meta.url), { type: 'module' });
     const worker = this.#worker;
     const task: ToRunner = {
       id: 0,

@@ -1,8 +1,8 @@
 import './studio.css';
-import type { World } from '../../client/main';
-import { importScript } from '../../edge/http';
-import { rememberedName, tabValue } from '../../edge/store';
-import { showBrand } from '../../ui/brand';
+import type { World } from '@web/src/client/main';
+import { importScript } from '@web/src/edge/http';
+import { rememberedName, tabValue } from '@web/src/edge/store';
+import { showBrand } from '@web/src/ui/brand';
 import { detectLlmText, show, updateCards } from './actions';
 import { showAppeals } from './appeals';
 import { initAuthor } from './authors';

@@ -1,6 +1,6 @@
-import type { World } from '../../client/main';
-import { fromBase64, toBase64Url } from '../../edge/bytes';
-import { linkSwitch } from '../../ui/strangers';
+import type { World } from '@web/src/client/main';
+import { fromBase64, toBase64Url } from '@web/src/edge/bytes';
+import { linkSwitch } from '@web/src/ui/strangers';
 import { ID_BYTES, type Invitations } from './invitations';
 
 const POLL_MS = 500;

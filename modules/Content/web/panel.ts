@@ -1,7 +1,7 @@
-import { button, h } from '../../ui/dom';
-import { fetchAsOperator, needsKey } from '../../ui/key';
-import { labelledValues } from '../../ui/format';
-import { showValues } from '../../ui/table';
+import { button, h } from '@web/src/ui/dom';
+import { fetchAsOperator, needsKey } from '@web/src/ui/key';
+import { labelledValues } from '@web/src/ui/format';
+import { showValues } from '@web/src/ui/table';
 import markup from './panel.html?raw';
 
 /** `ModerationApi.Queued`. */

@@ -1,4 +1,4 @@
-import type { Table } from '../../wire/table';
+import type { Table } from '@web/src/wire/table';
 import { GOALS, ITEMS, TOPICS } from './art';
 import { Asset, AssetData, AssetWith, Character, Dialog, Item, Map as TileMap, Quest } from './content_generated';
 import { drawFigure, drawHead, mixBody } from './figure';

@@ -1,4 +1,4 @@
-import type { Module, World } from '../../client/main';
+import type { Module, World } from '@web/src/client/main';
 import { showNotice } from './dom';
 import { readFields, type Fields } from './fields';
 import { Order } from './sharing_generated';

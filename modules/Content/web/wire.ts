@@ -1,7 +1,7 @@
 // Writes the requests of sharing.fbs, and reads its responses into plain objects.
-import { toHex } from '../../edge/bytes';
-import type { Row } from '../../client/rows';
-import type { Table } from '../../wire/table';
+import { toHex } from '@web/src/edge/bytes';
+import type { Row } from '@web/src/client/rows';
+import type { Table } from '@web/src/wire/table';
 import { readForm } from './fields';
 import * as fb from './sharing_generated';
 

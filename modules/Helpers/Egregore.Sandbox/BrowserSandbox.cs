@@ -5,7 +5,7 @@ using Egregore.Protocol;
 
 namespace Egregore.Sandbox;
 
-/// <summary>Runs a game's kernels in a browser that hosts a room, through web/src/modules/hosts/kernels.ts.</summary>
+/// <summary>Runs a game's kernels in a browser that hosts a room, through modules/Hosts/web/kernels.ts.</summary>
 [SupportedOSPlatform("browser")]
 public static partial class BrowserSandbox
 {

@@ -1,4 +1,4 @@
-import type { Helping, HelpingPause, Module } from '../../../npm/api';
+import type { Helping, HelpingPause, Module } from '@web/npm/api';
 import type { Activity, Throttle } from './background.messages';
 import type { Conditions } from './conditions';
 import { formatKernel } from './format';

@@ -1,6 +1,6 @@
-import { messageOf } from '../../edge/errors';
-import { Refused, sessionTicket } from '../../edge/session';
-import { RefusalCode } from '../../wire/egregore_generated';
+import { messageOf } from '@web/src/edge/errors';
+import { Refused, sessionTicket } from '@web/src/edge/session';
+import { RefusalCode } from '@web/src/wire/egregore_generated';
 import {
   HelperHello,
   HelperWelcome,

@@ -1,5 +1,5 @@
-import { formatCount, formatCredits, formatDuration, formatMs, formatPeer, formatShare } from '../../ui/format';
-import { set, table, text, type PanelWorld } from '../../ui/table';
+import { formatCount, formatCredits, formatDuration, formatMs, formatPeer, formatShare } from '@web/src/ui/format';
+import { set, table, text, type PanelWorld } from '@web/src/ui/table';
 import type { Demo } from './demo';
 import markup from './panel.html?raw';
 import type { HelperInfo, KernelInfo, WorkRefusal, WorkReport } from './report';

@@ -1,4 +1,4 @@
-import { cryptoVerify } from '../../edge/crypto';
+import { cryptoVerify } from '@web/src/edge/crypto';
 import type { HelperWelcome, WorkReceipt } from './wire';
 
 const DOMAIN = 'egregore-receipt-1';

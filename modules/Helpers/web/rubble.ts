@@ -1,5 +1,5 @@
-import { sleep } from '../../edge/clock';
-import { fetchAsOperator } from '../../ui/key';
+import { sleep } from '@web/src/edge/clock';
+import { fetchAsOperator } from '@web/src/ui/key';
 import { MACHINES } from './machines';
 
 /** `BlastPile` in modules/Helpers/Egregore.Helpers/BlastDemo.cs. */

@@ -1,6 +1,6 @@
 // The helper's messages and their envelopes. Readers throw a `RangeError` for malformed bytes.
-import { Kind, WorkVerdict } from '../../wire/egregore_generated';
-import { envelope, Envelope as WireEnvelope } from '../../wire/envelope';
+import { Kind, WorkVerdict } from '@web/src/wire/egregore_generated';
+import { envelope, Envelope as WireEnvelope } from '@web/src/wire/envelope';
 
 export {
   HelperHello,
@@ -18,7 +18,7 @@ export {
   WorkReceipt,
   WorkResult,
   WorkStanding,
-} from '../../wire/egregore_generated';
+} from '@web/src/wire/egregore_generated';
 
 export type Verdict = Lowercase<keyof typeof WorkVerdict>;
 export const verdictName = (verdict: WorkVerdict) => (WorkVerdict[verdict] ?? 'None').toLowerCase() as Verdict;

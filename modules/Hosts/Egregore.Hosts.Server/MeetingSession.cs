@@ -6,7 +6,7 @@ using Egregore.Server.Sockets;
 
 namespace Egregore.Hosts.Server;
 
-/// <summary>One device at the <see cref="Introducer"/>. Its other end is web/src/modules/hosts/relays.ts.</summary>
+/// <summary>One device at the <see cref="Introducer"/>. Its other end is modules/Hosts/web/relays.ts.</summary>
 /// <remarks>
 /// <code>
 /// Hello        topic 32 | mailbox 16 | ticket, all as text; answered with IceServers

@@ -2,7 +2,7 @@
 // constants first.
 //
 // Pages get one release at a time. While the network has another build, every file comes from there. Otherwise the code
-// comes from the store, so that an update cannot reach a page halfway. web/src/modules/hosts/offline.ts lets only the
+// comes from the store, so that an update cannot reach a page halfway. modules/Hosts/web/offline.ts lets only the
 // stored release change the device's saves.
 
 /** A portal has many games on one origin. */

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace Egregore.Hosts.Worker;
 
 /// <summary>
-/// The functions that web/src/modules/hosts/program.ts calls. It numbers the servers and their pipes. Most of them pass
+/// The functions that modules/Hosts/web/program.ts calls. It numbers the servers and their pipes. Most of them pass
 /// a call on to a <see cref="DeviceServer"/>, which documents it.
 /// </summary>
 internal static partial class Exports

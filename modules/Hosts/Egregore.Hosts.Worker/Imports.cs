@@ -3,7 +3,7 @@ using Egregore.Protocol;
 
 namespace Egregore.Hosts.Worker;
 
-/// <summary>The functions of web/src/modules/hosts/program.ts.</summary>
+/// <summary>The functions of modules/Hosts/web/program.ts.</summary>
 internal static partial class Imports
 {
     private const string Module = "host";

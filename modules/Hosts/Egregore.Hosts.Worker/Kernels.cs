@@ -3,7 +3,7 @@ using Egregore.Modules;
 
 namespace Egregore.Hosts.Worker;
 
-/// <summary>web/src/modules/hosts/kernels.ts: runs the simulation's kernels on the worker's thread.</summary>
+/// <summary>modules/Hosts/web/kernels.ts: runs the simulation's kernels on the worker's thread.</summary>
 internal static partial class Kernels
 {
     private const string ImportModule = "kernels";

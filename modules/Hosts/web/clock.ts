@@ -1,4 +1,4 @@
-import { clockNow } from '../../edge/clock';
+import { clockNow } from '@web/src/edge/clock';
 
 /** A clock that can stand still. It never steps back. */
 export class PausableClock {

@@ -1,6 +1,6 @@
 // The messages between the page (server.ts) and its worker. Each `postMessage` carries an array of them.
-import type { ErrorCode } from '../../../npm/api';
-import type { GameDescription } from '../../client/description';
+import type { ErrorCode } from '@web/npm/api';
+import type { GameDescription } from '@web/src/client/description';
 import type { Commit, ServerEvents, ServerSetup } from './types';
 
 export type ServerCommand =

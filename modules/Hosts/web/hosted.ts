@@ -1,10 +1,10 @@
-import type { EgregoreError, ErrorCode, Host } from '../../../npm/api';
-import type { Login } from '../../client/connection';
-import type { HostedRoom, Roster } from '../../client/hosts';
-import { runInPage, type Program } from '../../client/loop';
-import type { JoinOptions } from '../../client/main';
-import type { Progress } from '../../client/progress';
-import { call } from '../../client/table';
+import type { EgregoreError, ErrorCode, Host } from '@web/npm/api';
+import type { Login } from '@web/src/client/connection';
+import type { HostedRoom, Roster } from '@web/src/client/hosts';
+import { runInPage, type Program } from '@web/src/client/loop';
+import type { JoinOptions } from '@web/src/client/main';
+import type { Progress } from '@web/src/client/progress';
+import { call } from '@web/src/client/table';
 import { dropInvitation, linkTo, setFragment } from './address';
 import { PausableClock } from './clock';
 import { PipeLine } from './line';

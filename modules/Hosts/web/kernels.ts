@@ -1,5 +1,5 @@
-import { kernelCall, kernelOpen, kernelsFetch } from '../../edge/kernel';
-import { runKernel } from '../helpers/abi';
+import { kernelCall, kernelOpen, kernelsFetch } from '@web/src/edge/kernel';
+import { runKernel } from '../../Helpers/web/abi';
 
 /** Compiles the kernels of the game's simulation, and returns the imports of C#'s `Kernels` and `BrowserSandbox`. */
 export async function loadKernels(paths: string[], read: (path: string) => Promise<BufferSource>) {

@@ -1,5 +1,5 @@
 // A pipe in the shapes that the client knows, so that its taps, counters and simulated delays work as with a server.
-import type { Line } from '../../edge/socket';
+import type { Line } from '@web/src/edge/socket';
 import type { Pipe, PipeListener } from './types';
 
 const [OPEN, CLOSED] = [1, 3] as const;

@@ -1,9 +1,9 @@
 // /modules/hosts.js, which /egregore.js loads for a room that a player hosts. See docs/internals/hosts.md.
-import type { GameDescription } from '../../client/description';
-import type { HostsScript } from '../../client/hosts';
-import type { JoinOptions } from '../../client/main';
-import type { Progress } from '../../client/progress';
-import type { Device } from '../../edge/device';
+import type { GameDescription } from '@web/src/client/description';
+import type { HostsScript } from '@web/src/client/hosts';
+import type { JoinOptions } from '@web/src/client/main';
+import type { Progress } from '@web/src/client/progress';
+import type { Device } from '@web/src/edge/device';
 import { setFragment } from './address';
 import { loadAlias } from './alias';
 import { Hosted } from './hosted';

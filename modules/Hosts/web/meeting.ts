@@ -3,9 +3,9 @@
 // A device says hello to everybody when it reaches a relay, and to one peer when it has lost their link. The receiver
 // makes an offer. If two offers cross, that of the lower id stands. Offers and answers are signed for one receiver, and
 // contain the fingerprint of the link's DTLS key, so an open link proves who is at its other end.
-import type { GameDescription } from '../../client/description';
-import { clockNow, clockTicker } from '../../edge/clock';
-import { Bucket } from '../../thin/bucket';
+import type { GameDescription } from '@web/src/client/description';
+import { clockNow, clockTicker } from '@web/src/edge/clock';
+import { Bucket } from '@web/src/thin/bucket';
 import { Link } from './link';
 import { Relay, throughBroker, throughServer } from './relays';
 import { EVERYBODY, idOf, randomHex, SIGNAL_BYTES_MAX, SignalCipher, type Identity, type Signal } from './signals';

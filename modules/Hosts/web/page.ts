@@ -1,6 +1,6 @@
-import type { Alias } from '../../client/core';
-import type { GameDescription } from '../../client/description';
-import type { Device } from '../../edge/device';
+import type { Alias } from '@web/src/client/core';
+import type { GameDescription } from '@web/src/client/description';
+import type { Device } from '@web/src/edge/device';
 
 export interface Page extends Pick<Device, 'address' | 'error'>, Omit<Alias, 'iceServers'> {
   game: GameDescription;

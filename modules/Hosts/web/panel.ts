@@ -1,7 +1,7 @@
 import { generate } from 'lean-qr/nano';
-import type { Host, HostOptions } from '../../../npm/api';
-import type { Roster } from '../../client/hosts';
-import { button, h } from '../../ui/dom';
+import type { Host, HostOptions } from '@web/npm/api';
+import type { Roster } from '@web/src/client/hosts';
+import { button, h } from '@web/src/ui/dom';
 import css from './panel.css?inline';
 
 const ALONE =

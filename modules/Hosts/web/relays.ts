@@ -1,9 +1,9 @@
 // The routes of a meeting's signals: the game's server, and MQTT brokers. Neither is trusted.
-import { concat, toUtf8 } from '../../edge/bytes';
-import { clockNow } from '../../edge/clock';
-import { request, sessionTicketFor } from '../../edge/session';
-import { IceServers, Kind, Ping, Refusal } from '../../wire/egregore_generated';
-import { Envelope, envelope } from '../../wire/envelope';
+import { concat, toUtf8 } from '@web/src/edge/bytes';
+import { clockNow } from '@web/src/edge/clock';
+import { request, sessionTicketFor } from '@web/src/edge/session';
+import { IceServers, Kind, Ping, Refusal } from '@web/src/wire/egregore_generated';
+import { Envelope, envelope } from '@web/src/wire/envelope';
 import { EVERYBODY, randomHex, type Identity } from './signals';
 
 /** Servers and proxies close a socket after a minute of silence. */

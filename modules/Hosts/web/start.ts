@@ -1,17 +1,10 @@
 // /modules/hosts/start.js: the start screen's further choices in a game that players can host.
-import type { HostKind } from '../../../npm/api';
-import type { StartChoice } from '../../../public/modules/ui';
-import { button, h } from '../../ui/dom';
+import { button, h } from '@web/src/ui/dom';
+import type { OfferHosts } from '@web/src/widgets/start';
 import { dropInvitation, setFragment } from './address';
 import { FRAGMENT, parseSecret } from './secret';
 
-/** Adds them to widgets/start.ts. Returns a function to call whenever that has reset its own controls. */
-export function offerHosts(
-  hosts: HostKind[],
-  play: HTMLButtonElement,
-  lobby: HTMLElement,
-  choose: (place: Omit<StartChoice, 'name'>) => void,
-): () => void {
+export const offerHosts: OfferHosts = (hosts, play, lobby, choose) => {
   const hasServer = hosts.includes('server');
   const code = h('input', { placeholder: "Friend's code", ariaLabel: "A friend's code", spellcheck: false });
   const join = () => {
@@ -50,4 +43,4 @@ export function offerHosts(
   addEventListener('hashchange', adapt);
   adapt();
   return adapt;
-}
+};

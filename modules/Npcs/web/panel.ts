@@ -1,6 +1,6 @@
-import { fetchAsOperator, needsKey } from '../../ui/key';
-import { formatCount } from '../../ui/format';
-import { showValues, table, text } from '../../ui/table';
+import { fetchAsOperator, needsKey } from '@web/src/ui/key';
+import { formatCount } from '@web/src/ui/format';
+import { showValues, table, text } from '@web/src/ui/table';
 import markup from './panel.html?raw';
 
 /** The `MindsReport` of Egregore.Npcs. */

@@ -1,4 +1,4 @@
-import { h } from '../../ui/dom';
+import { h } from '@web/src/ui/dom';
 import type { Wallet } from './types';
 import { day, note, number } from './widgets';
 

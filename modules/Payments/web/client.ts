@@ -1,7 +1,7 @@
-import { toBase64Url } from '../../edge/bytes';
-import type { Device } from '../../edge/device';
-import { post, Refused } from '../../edge/session';
-import { tabValue } from '../../edge/store';
+import { toBase64Url } from '@web/src/edge/bytes';
+import type { Device } from '@web/src/edge/device';
+import { post, Refused } from '@web/src/edge/session';
+import { tabValue } from '@web/src/edge/store';
 
 /** The players' routes of `/api/payments`, called on behalf of a device. */
 export function connect(device: Device) {

@@ -1,15 +1,15 @@
-import { showBrand } from '../../ui/brand';
-import { byline } from '../../ui/byline';
-import { button, h } from '../../ui/dom';
-import { counted } from '../../ui/money';
-import { text } from '../../ui/table';
-import { fromBase64 } from '../../edge/bytes';
-import { cryptoStart } from '../../edge/crypto';
-import { device } from '../../edge/device';
-import { messageOf } from '../../edge/errors';
-import { importScript } from '../../edge/http';
-import { Refused } from '../../edge/session';
-import { SIGN_IN_REDIRECT, tabValue } from '../../edge/store';
+import { showBrand } from '@web/src/ui/brand';
+import { byline } from '@web/src/ui/byline';
+import { button, h } from '@web/src/ui/dom';
+import { counted } from '@web/src/ui/money';
+import { text } from '@web/src/ui/table';
+import { fromBase64 } from '@web/src/edge/bytes';
+import { cryptoStart } from '@web/src/edge/crypto';
+import { device } from '@web/src/edge/device';
+import { messageOf } from '@web/src/edge/errors';
+import { importScript } from '@web/src/edge/http';
+import { Refused } from '@web/src/edge/session';
+import { SIGN_IN_REDIRECT, tabValue } from '@web/src/edge/store';
 import { connect } from './client';
 import './market.css';
 import type { AssetView, Order, Storefront } from './types';
@@ -157,7 +157,7 @@ function preview(asset: AssetView['asset']): Cell {
   if (asset.preview) return h('img', { alt: '', src: `data:image/svg+xml,${encodeURIComponent(svg)}` });
   if (!asset.bytes) return false;
   const canvas = h('canvas', { ariaHidden: 'true' });
-  void importScript<typeof import('../content/content')>(device.address('/content.js')).then((content) =>
+  void importScript<typeof import('../../Content/web/content')>(device.address('/content.js')).then((content) =>
     content.drawAsset(canvas, fromBase64(asset.bytes)),
   );
   return canvas;

@@ -1,6 +1,6 @@
-import { button, h } from '../../ui/dom';
-import { fetchAsOperator } from '../../ui/key';
-import { formatMoney } from '../../ui/money';
+import { button, h } from '@web/src/ui/dom';
+import { fetchAsOperator } from '@web/src/ui/key';
+import { formatMoney } from '@web/src/ui/money';
 import type { Deposit, Order, Overview, Terms, Wallet } from './types';
 import { day, entry, field, statList, inCredits, note, number, warning, type Cell } from './widgets';
 

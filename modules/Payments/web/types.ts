@@ -1,5 +1,5 @@
 /** The answers of `/api/payments`; see modules/Payments/Egregore.Payments.Server/Views. Numbers are credits. */
-import type { Currency } from '../../ui/money';
+import type { Currency } from '@web/src/ui/money';
 
 export interface Terms extends Currency {
   provider: 'PlayMoney' | 'Stripe' | 'Manual';

@@ -1,7 +1,7 @@
-import { button, h } from '../../ui/dom';
-import type { Device } from '../../edge/device';
-import { messageOf } from '../../edge/errors';
-import type { AccountPage, AccountSection } from '../accounts/section';
+import { button, h } from '@web/src/ui/dom';
+import type { Device } from '@web/src/edge/device';
+import { messageOf } from '@web/src/edge/errors';
+import type { AccountPage, AccountSection } from '../../Accounts/web/section';
 import { chart } from './chart';
 import { connect } from './client';
 import type { Deposit, HistoryLine, Order, Payout, Wallet } from './types';

@@ -1,5 +1,5 @@
-import { h } from '../../ui/dom';
-import { counted, formatMoney } from '../../ui/money';
+import { h } from '@web/src/ui/dom';
+import { counted, formatMoney } from '@web/src/ui/money';
 import styles from './payments.css?inline';
 import type { Order, Terms } from './types';
 

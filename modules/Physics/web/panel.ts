@@ -1,5 +1,5 @@
-import { formatCount, formatMs } from '../../ui/format';
-import { showValues } from '../../ui/table';
+import { formatCount, formatMs } from '@web/src/ui/format';
+import { showValues } from '@web/src/ui/table';
 
 /** The module's report: modules/Physics/Egregore.Physics.Server/PhysicsInfo.cs. */
 export interface PhysicsInfo {

@@ -1,7 +1,7 @@
-import { button, h } from '../../ui/dom';
+import { button, h } from '@web/src/ui/dom';
 import css from './control.css?inline';
 import type { VoiceControlOptions, VoiceWorld } from './public/modules/voice';
-import { linkSwitch } from '../../ui/strangers';
+import { linkSwitch } from '@web/src/ui/strangers';
 import { Voice } from './voice';
 
 const CONSENT = 'Talk to other players. They can record you, and may learn your IP address.';

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Egregore.Hosts.Tests;
 
-/// <summary>Runs web/test/hosted-matches.ts, which checks every call and coin of every match.</summary>
+/// <summary>Runs modules/Hosts/web/test/hosted-matches.ts, which checks every call and coin of every match.</summary>
 public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
 {
     private readonly DirectoryInfo _site = Directory.CreateTempSubdirectory("egregore-tally-");
@@ -41,7 +41,8 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
         await export.WaitForExitAsync();
         Assert.True(export.ExitCode == 0, errors);
 
-        var totals = await NodeScript.RunAsync<Totals>("test/hosted-matches.mjs", new Job(folder, Soak.Seed, matches));
+        const string Script = "../modules/Hosts/web/test/hosted-matches.mjs";
+        var totals = await NodeScript.RunAsync<Totals>(Script, new Job(folder, Soak.Seed, matches));
 
         output.WriteLine($"{netcode}: {totals}");
         Assert.InRange(totals.Calls, 50 * matches, int.MaxValue);

@@ -7,7 +7,7 @@ using Egregore.Tasks.Work;
 namespace Egregore.Lend.Tests;
 
 /// <summary>
-/// The bytes that this codec writes, pinned for the page's codec (<c>web/test/lend-wire.test.ts</c>).
+/// The bytes that this codec writes, pinned for the page's codec (<c>modules/Helpers/web/test/lend-wire.test.ts</c>).
 /// <c>EGREGORE_UPDATE_GOLDEN=1</c> regenerates them.
 /// </summary>
 public sealed class WireGoldenTests
@@ -239,7 +239,7 @@ public sealed class WireGoldenTests
             var folder = AppContext.BaseDirectory;
             while (!File.Exists(Path.Combine(folder, "egregore.slnx")))
                 folder = Path.GetDirectoryName(folder)!;
-            File.WriteAllBytes(Path.Combine(folder, "web", "test", "golden", name), bytes);
+            File.WriteAllBytes(Path.Combine(folder, "modules/Helpers/web/test/golden", name), bytes);
             return;
         }
 

@@ -1,4 +1,4 @@
-// The client's side of rooms that players host. Everything else is in /modules/hosts.js (modules/hosts/main.ts).
+// The client's side of rooms that players host. Everything else is in /modules/hosts.js (modules/Hosts/web).
 import type { Host, HostKind, SavedRoom } from '../../npm/api';
 import { EgregoreError, type ErrorCode } from '../edge/errors';
 import type { Login } from './connection';

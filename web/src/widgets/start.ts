@@ -1,3 +1,4 @@
+import type { HostKind } from '../../npm/api';
 import type { StartChoice, StartRoom, StartScreenOptions } from '../../public/modules/ui';
 import { resumed } from '../client/resume';
 import { messageOf } from '../edge/errors';
@@ -5,6 +6,17 @@ import { importScript } from '../edge/http';
 import { rememberedName, tabValue } from '../edge/store';
 import { button, h } from '../ui/dom';
 import { linkSwitch } from '../ui/strangers';
+
+/**
+ * What /modules/hosts/start.js exports: it adds the choices of a game that players can host. Returns a function to call
+ * whenever the screen has reset its own controls.
+ */
+export type OfferHosts = (
+  hosts: HostKind[],
+  play: HTMLButtonElement,
+  lobby: HTMLElement,
+  choose: (place: Omit<StartChoice, 'name'>) => void,
+) => () => void;
 
 /** In `sessionStorage`: the choice with which this tab has entered the game. */
 const CHOICE = 'egregore.choice';
@@ -119,7 +131,7 @@ function showScreen({
       load().catch(() => {});
       const hosts = await listHosts();
       if (hosts.includes('device')) {
-        const { offerHosts } = await importBeside<typeof import('../modules/hosts/start')>('hosts/start.js');
+        const { offerHosts } = await importBeside<{ offerHosts: OfferHosts }>('hosts/start.js');
         adapt = offerHosts(hosts, play, lobby, (place) => choose(place));
       }
       return rooms && hosts.includes('server') ? watchRooms(showRooms, { onError }) : undefined;

@@ -1,5 +1,5 @@
-import { mapOf } from '../../../maps/draw';
-import { rectangleOf } from '../../../maps/drawing';
+import { mapOf } from '@web/src/maps/draw';
+import { rectangleOf } from '@web/src/maps/drawing';
 import { button, h, row } from '../dom';
 import type { Form } from '../fields';
 import { TILE_PX, TiledChoices, type Upload, type Use } from '../formats/tiled';

@@ -1,6 +1,6 @@
 // The server reads Tiled's formats (src/Egregore.Tiled). This file uploads a map, and fits the result to a palette.
-import { send } from '../../../edge/http';
-import { FLIP_BITS, type Drawing, type Layer, type Tile } from '../../../maps/drawing';
+import { send } from '@web/src/edge/http';
+import { FLIP_BITS, type Drawing, type Layer, type Tile } from '@web/src/maps/drawing';
 import { paletteOf, type Grid } from '../editor/grid';
 import { all, type Form } from '../fields';
 

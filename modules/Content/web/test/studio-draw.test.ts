@@ -1,16 +1,8 @@
 import { createHash } from 'node:crypto';
 import { beforeEach, expect, it, vi } from 'vitest';
-import type { Given, Table } from '../src/wire/table';
-import {
-  AssetData,
-  AssetWith,
-  Character,
-  Dialog,
-  Item,
-  Map as TileMap,
-  Quest,
-} from '../src/modules/content/content_generated';
-import { draw } from '../src/modules/content/picture';
+import type { Given, Table } from '@web/src/wire/table';
+import { AssetData, AssetWith, Character, Dialog, Item, Map as TileMap, Quest } from '../content_generated';
+import { draw } from '../picture';
 
 beforeEach(() => {
   vi.stubGlobal(

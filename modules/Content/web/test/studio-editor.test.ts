@@ -1,14 +1,14 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { Drawing } from '../src/maps/drawing';
-import { ValueKind } from '../src/modules/content/content_generated';
-import { withDependencies, type Mod } from '../src/modules/content/dependencies';
-import { layersOf } from '../src/modules/content/editor/graph';
-import { drawLine, floodFill, formatGrid, resize } from '../src/modules/content/editor/grid';
-import { History } from '../src/modules/content/editor/history';
-import { readFields, reindex, withDefaults, writeFields, type Form } from '../src/modules/content/fields';
-import { readPng } from '../src/modules/content/formats/png';
-import { readTiled, TiledChoices } from '../src/modules/content/formats/tiled';
-import { joinNodes, locate, readYarn, renameNode, splitNodes, withOption } from '../src/modules/content/formats/yarn';
+import type { Drawing } from '@web/src/maps/drawing';
+import { ValueKind } from '../content_generated';
+import { withDependencies, type Mod } from '../dependencies';
+import { layersOf } from '../editor/graph';
+import { drawLine, floodFill, formatGrid, resize } from '../editor/grid';
+import { History } from '../editor/history';
+import { readFields, reindex, withDefaults, writeFields, type Form } from '../fields';
+import { readPng } from '../formats/png';
+import { readTiled, TiledChoices } from '../formats/tiled';
+import { joinNodes, locate, readYarn, renameNode, splitNodes, withOption } from '../formats/yarn';
 
 const form = (name: string, kind: ValueKind, more: Partial<Form> = {}): Form => ({
   name,

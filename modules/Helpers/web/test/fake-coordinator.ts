@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Page, WebSocketRoute } from 'playwright-core';
-import { receiptBytes } from '../src/modules/helpers/receipts';
+import { receiptBytes } from '../receipts';
 import {
   HelperWelcome,
   Kind,
@@ -16,9 +16,9 @@ import {
   WorkStanding,
   readMessage,
   writeEnvelope,
-} from '../src/modules/helpers/wire';
+} from '../wire';
 
-const PROBE = readFileSync(new URL('../test/golden/probe.wasm', import.meta.url));
+const PROBE = readFileSync(new URL('./golden/probe.wasm', import.meta.url));
 const HASH = createHash('sha256').update(PROBE).digest();
 const PEER = '0123456789abcdeffedcba9876543210';
 

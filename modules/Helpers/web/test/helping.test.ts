@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Activity, Throttle } from '../src/modules/helpers/background.messages';
-import { TimeBudget } from '../src/modules/helpers/budget';
-import { readConditions } from '../src/modules/helpers/conditions';
-import { PlayerHelper } from '../src/modules/helpers/consent';
-import { LOAD_MAX, MACHINES, RateMeter, throttleOf } from '../src/modules/helpers/machines';
-import { restAfter } from '../src/modules/helpers/pool';
+import type { Activity, Throttle } from '../background.messages';
+import { TimeBudget } from '../budget';
+import { readConditions } from '../conditions';
+import { PlayerHelper } from '../consent';
+import { LOAD_MAX, MACHINES, RateMeter, throttleOf } from '../machines';
+import { restAfter } from '../pool';
 
 const IDLE: Activity = { state: 'online', problem: '', hasWorked: false, tasks: 0, work: {}, busyMs: 0, credits: 0 };
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { toHex } from '../src/edge/bytes';
-import { Lender } from '../src/modules/helpers/lender';
-import { Link } from '../src/modules/helpers/link';
-import { RunnerPool, type FromRunner, type RunnerPort, type ToRunner } from '../src/modules/helpers/pool';
+import { toHex } from '@web/src/edge/bytes';
+import { Lender } from '../lender';
+import { Link } from '../link';
+import { RunnerPool, type FromRunner, type RunnerPort, type ToRunner } from '../pool';
 import {
   Fault,
   Kind,
@@ -14,7 +14,7 @@ import {
   WorkResult,
   WorkStanding,
   type HelperWelcome,
-} from '../src/modules/helpers/wire';
+} from '../wire';
 import { probe, sha, PROBE_NAME, NOTHING, bytes, settle, WELCOME } from './lend-support';
 
 /** A fake worker whose results the test supplies. */

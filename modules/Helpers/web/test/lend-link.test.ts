@@ -1,17 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { Refused } from '../src/edge/session';
-import { Link, type SocketPort } from '../src/modules/helpers/link';
-import {
-  HelperHello,
-  HelperWelcome,
-  Kind,
-  Ping,
-  Pong,
-  Refusal,
-  WorkPark,
-  readMessage,
-  writeEnvelope,
-} from '../src/modules/helpers/wire';
+import { Refused } from '@web/src/edge/session';
+import { Link, type SocketPort } from '../link';
+import { HelperHello, HelperWelcome, Kind, Ping, Pong, Refusal, WorkPark, readMessage, writeEnvelope } from '../wire';
 import { bytes, settle, WELCOME } from './lend-support';
 
 class FakeSocket implements SocketPort {

@@ -1,9 +1,9 @@
 import type { Browser, Page } from 'playwright-core';
 import { createServer, type ViteDevServer } from 'vite';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { launch } from '../dev/browser';
-import { FakeCoordinator } from '../dev/work';
-import { Fault } from '../src/modules/helpers/wire';
+import { launch } from '@web/dev/browser';
+import { FakeCoordinator } from './fake-coordinator';
+import { Fault } from '../wire';
 
 // Tests `/lend` in a real browser, against a fake coordinator that uses the real protocol. Workers, kernels and
 // signatures are real.
@@ -15,8 +15,8 @@ const TIMEOUT = { timeout: 150_000 };
 
 beforeAll(async () => {
   server = await createServer({
-    configFile: new URL('../dev/vite.config.ts', import.meta.url).pathname,
-    root: new URL('../src/modules/helpers', import.meta.url).pathname,
+    configFile: new URL('../../../../web/dev/vite.config.ts', import.meta.url).pathname,
+    root: new URL('..', import.meta.url).pathname,
     server: { port: 0, host: '127.0.0.1', hmr: false, watch: null },
     logLevel: 'error',
   });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { vi } from 'vitest';
-import { toHex } from '../src/edge/bytes';
-import type { HelperWelcome } from '../src/modules/helpers/wire';
+import { toHex } from '@web/src/edge/bytes';
+import type { HelperWelcome } from '../wire';
 
 export const PROBE = readFileSync(new URL('golden/probe.wasm', import.meta.url));
 export const RUNS = JSON.parse(readFileSync(new URL('golden/probe-runs.json', import.meta.url), 'utf8')) as {

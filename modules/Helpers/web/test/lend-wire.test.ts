@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { toHex } from '../src/edge/bytes';
-import { RowFormat } from '../src/client/rows';
+import { toHex } from '@web/src/edge/bytes';
+import { RowFormat } from '@web/src/client/rows';
 import {
   HelperHello,
   HelperWelcome,
@@ -21,9 +21,9 @@ import {
   WorkStanding,
   readMessage,
   writeEnvelope,
-} from '../src/modules/helpers/wire';
+} from '../wire';
 
-const SCHEMA = new URL('../../src/Egregore.Protocol/egregore.fbs', import.meta.url).pathname;
+const SCHEMA = new URL('../../../../src/Egregore.Protocol/egregore.fbs', import.meta.url).pathname;
 const PAGE_WIRE = new URL('golden/page-wire.json', import.meta.url);
 /** `EGREGORE_UPDATE_GOLDEN=1 npx vitest run test/lend-wire.test.ts` writes the pinned bytes. */
 const UPDATE = process.env['EGREGORE_UPDATE_GOLDEN'] === '1';

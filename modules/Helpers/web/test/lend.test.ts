@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { toHex } from '../src/edge/bytes';
-import { cryptoVerify } from '../src/edge/crypto';
-import { runKernel } from '../src/modules/helpers/abi';
-import { kernelProblem } from '../src/modules/helpers/problem';
-import { IdleDetection } from '../src/modules/helpers/idle';
-import { formatCredits, formatFuel, formatPercent } from '../src/modules/helpers/format';
-import { Kernels } from '../src/modules/helpers/kernels';
-import { Ledger, TASKS_MAX } from '../src/modules/helpers/ledger';
-import { restAfter } from '../src/modules/helpers/pool';
-import { receiptBytes, verifyReceipt } from '../src/modules/helpers/receipts';
-import { Fault, type WorkReceipt } from '../src/modules/helpers/wire';
+import { toHex } from '@web/src/edge/bytes';
+import { cryptoVerify } from '@web/src/edge/crypto';
+import { runKernel } from '../abi';
+import { kernelProblem } from '../problem';
+import { IdleDetection } from '../idle';
+import { formatCredits, formatFuel, formatPercent } from '../format';
+import { Kernels } from '../kernels';
+import { Ledger, TASKS_MAX } from '../ledger';
+import { restAfter } from '../pool';
+import { receiptBytes, verifyReceipt } from '../receipts';
+import { Fault, type WorkReceipt } from '../wire';
 import { PROBE, RUNS, probe, PROBE_NAME, NOTHING, bytes, WELCOME } from './lend-support';
 
 describe('a kernel', () => {

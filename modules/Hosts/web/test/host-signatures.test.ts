@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { verify } from '../src/modules/hosts/program';
+import { verify } from '../program';
 
 const ECDSA = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 

@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import type { GameDescription } from '../src/client/description';
-import { Progress } from '../src/client/progress';
-import { enterWorld, type World } from '../src/client/world';
-import { PipeLine } from '../src/modules/hosts/line';
-import { bootProgram, type Program } from '../src/modules/hosts/program';
+import type { GameDescription } from '@web/src/client/description';
+import { Progress } from '@web/src/client/progress';
+import { enterWorld, type World } from '@web/src/client/world';
+import { PipeLine } from '../line';
+import { bootProgram, type Program } from '../program';
 import { isSettled, Network, roles, START_MS, type Device, type StartServer } from './virtual-friends';
 
 const FAILURES_PER_MATCH = 3;

@@ -1,26 +1,26 @@
 // A player who hosts can send anything. The thin client may reject a message by throwing, but it must go on running.
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { Connection } from '../src/client/connection';
-import type { Core, CoreHost, Identity } from '../src/client/core';
-import type { Field, GameDescription, NestedTable } from '../src/client/description';
-import { RowFormat, type Row } from '../src/client/rows';
-import { fromBase64, toUtf8, viewOf } from '../src/edge/bytes';
-import { cryptoVerify } from '../src/edge/crypto';
-import { RtcLinks } from '../src/edge/rtc';
-import { loadAlias } from '../src/modules/hosts/alias';
-import { PipeLine } from '../src/modules/hosts/line';
-import type { PipeListener } from '../src/modules/hosts/types';
-import { RowCache } from '../src/thin/cache';
-import { ThinCore } from '../src/thin/core';
-import { HAS_LAYOUT } from '../src/thin/delta';
-import { Inputs } from '../src/thin/inputs';
-import { Kind, RefusalCode } from '../src/wire/egregore_generated';
-import { envelope, Envelope, Handoff, Refusal } from '../src/wire/messages';
-import type { Conversation } from './replay';
+import { Connection } from '@web/src/client/connection';
+import type { Core, CoreHost, Identity } from '@web/src/client/core';
+import type { Field, GameDescription, NestedTable } from '@web/src/client/description';
+import { RowFormat, type Row } from '@web/src/client/rows';
+import { fromBase64, toUtf8, viewOf } from '@web/src/edge/bytes';
+import { cryptoVerify } from '@web/src/edge/crypto';
+import { RtcLinks } from '@web/src/edge/rtc';
+import { loadAlias } from '../alias';
+import { PipeLine } from '../line';
+import type { PipeListener } from '../types';
+import { RowCache } from '@web/src/thin/cache';
+import { ThinCore } from '@web/src/thin/core';
+import { HAS_LAYOUT } from '@web/src/thin/delta';
+import { Inputs } from '@web/src/thin/inputs';
+import { Kind, RefusalCode } from '@web/src/wire/egregore_generated';
+import { envelope, Envelope, Handoff, Refusal } from '@web/src/wire/messages';
+import type { Conversation } from '@web/test/replay';
 
 const { game, conversations } = JSON.parse(
-  readFileSync(new URL('golden/conversations.json', import.meta.url), 'utf8'),
+  readFileSync(new URL('../../../../web/test/golden/conversations.json', import.meta.url), 'utf8'),
 ) as { game: GameDescription; conversations: Conversation[] };
 const input = new Uint8Array(game.motion.inputBytes);
 const EXTREMES = [0n, -1n, 2n ** 31n - 1n, 2n ** 59n, 2n ** 63n - 1n];

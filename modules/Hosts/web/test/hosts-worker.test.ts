@@ -1,10 +1,10 @@
 // The page's end of the hosting worker, with a worker that reads only when it is told to.
 import { expect, it, vi } from 'vitest';
-import type { Command } from '../src/modules/hosts/commands';
-import { page } from '../src/modules/hosts/page';
-import { QUEUED_BYTES_MAX, startServer } from '../src/modules/hosts/server';
+import type { Command } from '../commands';
+import { page } from '../page';
+import { QUEUED_BYTES_MAX, startServer } from '../server';
 
-vi.mock('../src/modules/hosts/worker?worker&url', () => ({ default: 'worker.js' }));
+vi.mock('../worker?worker&url', () => ({ default: 'worker.js' }));
 
 function stubWorker(worker: Partial<Worker>): void {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
@@ -38,8 +38,8 @@ it('bounds what one guest queues for the worker, however often it connects', asy
 
 it('gives up on a download that stalls, and tries again with a new worker', async () => {
   vi.resetModules();
-  const { page } = await import('../src/modules/hosts/page');
-  const { BOOT_MS_MAX, preloadServer } = await import('../src/modules/hosts/server');
+  const { page } = await import('../page');
+  const { BOOT_MS_MAX, preloadServer } = await import('../server');
   const terminate = vi.fn();
   stubWorker({ postMessage() {}, terminate });
   Object.assign(page, { address: String, error: (_: string, text: string) => new Error(text) });

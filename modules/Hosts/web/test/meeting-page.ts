@@ -1,7 +1,7 @@
 // The devices of test/meeting.test.ts, all in one page.
-import { meet, type Device } from '../src/modules/hosts/meeting';
-import { idOf, newIdentity, type Identity } from '../src/modules/hosts/signals';
-import type { Meeting } from '../src/modules/hosts/types';
+import { meet, type Device } from '../meeting';
+import { idOf, newIdentity, type Identity } from '../signals';
+import type { Meeting } from '../types';
 
 export interface Visit {
   name: string;

@@ -8,10 +8,10 @@ import mqtt from 'mqtt';
 import type { Browser, Page } from 'playwright-core';
 import { createServer, type ViteDevServer } from 'vite';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { launch } from '../dev/browser';
-import type { Visit } from '../dev/meeting';
-import { newSecret, parseSecret } from '../src/modules/hosts/secret';
-import { EVERYBODY, newIdentity, SignalCipher, type Identity, type Signal } from '../src/modules/hosts/signals';
+import { launch } from '@web/dev/browser';
+import type { Visit } from './meeting-page';
+import { newSecret, parseSecret } from '../secret';
+import { EVERYBODY, newIdentity, SignalCipher, type Identity, type Signal } from '../signals';
 
 vi.setConfig({ testTimeout: 400_000, hookTimeout: 200_000 });
 const WAIT = { timeout: 120_000, interval: 100 };
@@ -26,7 +26,8 @@ let errors: string[];
 
 beforeAll(async () => {
   server = await createServer({
-    configFile: new URL('../dev/vite.config.ts', import.meta.url).pathname,
+    configFile: new URL('../../../../web/dev/vite.config.ts', import.meta.url).pathname,
+    root: new URL('..', import.meta.url).pathname,
     server: { port: 0, host: '127.0.0.1', hmr: false, watch: null },
     optimizeDeps: { noDiscovery: true },
     cacheDir: `${folder}/vite`,
@@ -45,7 +46,7 @@ beforeEach(async () => {
   await page.route('**/@vite/client', (route) =>
     route.fulfill({ contentType: 'text/javascript', body: 'export const injectQuery = (url) => url;' }),
   );
-  await page.goto(`${server.resolvedUrls!.local[0]}dev/meeting.html`, WAIT);
+  await page.goto(`${server.resolvedUrls!.local[0]}test/meeting-page.html`, WAIT);
 });
 
 afterEach(async () => {

@@ -1,10 +1,10 @@
 // Who follows whom. hosted-matches.ts plays whole matches with the real server and client.
 import { describe, expect, it, vi } from 'vitest';
-import { concat, fromUtf8, toUtf8 } from '../src/edge/bytes';
-import { Copy } from '../src/modules/hosts/copy';
-import { Changes, FrameType, Status } from '../src/modules/hosts/friends_generated';
-import { SOLO_FILE } from '../src/modules/hosts/hosting';
-import { HEAD_BYTES } from '../src/modules/hosts/peers';
+import { concat, fromUtf8, toUtf8 } from '@web/src/edge/bytes';
+import { Copy } from '../copy';
+import { Changes, FrameType, Status } from '../friends_generated';
+import { SOLO_FILE } from '../hosting';
+import { HEAD_BYTES } from '../peers';
 import { isSettled, Network, roles, type Device, type StartServer } from './virtual-friends';
 
 const banned = new WeakSet<Device>();

@@ -5,10 +5,10 @@ import type { AddressInfo } from 'node:net';
 import type { Browser, Page } from 'playwright-core';
 import { transformWithOxc } from 'vite';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
-import { launch } from '../dev/browser';
+import { launch } from '@web/dev/browser';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
-const WORKER = read('../../modules/Hosts/Egregore.Hosts.Server/offline.js');
+const WORKER = read('../../Egregore.Hosts.Server/offline.js');
 const RULES = '_egregore/host/rules.dll';
 const FILES = ['index.html', 'offline.js', RULES, 'music.ogg', '_egregore/game.json'];
 
@@ -38,7 +38,7 @@ async function visit(): Promise<unknown[]> {
 }
 
 beforeAll(async () => {
-  script = (await transformWithOxc(read('../src/modules/hosts/offline.ts'), 'offline.ts')).code;
+  script = (await transformWithOxc(read('../offline.ts'), 'offline.ts')).code;
   browser = await launch();
 }, 120_000);
 

@@ -1,6 +1,6 @@
 // Devices with the production `FriendsRoom`, on a virtual clock and network.
-import { FriendsRoom, type RoomSetup } from '../src/modules/hosts/room';
-import type { Files, Server } from '../src/modules/hosts/types';
+import { FriendsRoom, type RoomSetup } from '../room';
+import type { Files, Server } from '../types';
 
 export const START_MS = 1_800_000_000_000;
 const TICK_MS = 100;

@@ -12,7 +12,7 @@ internal sealed class NpcClientModule : ClientModule
     private readonly List<Decision> _decisions = [];
     private Percepts _percepts = new();
 
-    /// <summary>The first byte of a request, as in <c>web/src/modules/helpers/hosted.ts</c>.</summary>
+    /// <summary>The first byte of a request, as in <c>modules/Helpers/web/hosted.ts</c>.</summary>
     private enum Step : byte
     {
         Identify,

@@ -1,7 +1,8 @@
 // Plays the scenes of RapierJudgeTests in lasting worlds with Rapier's defaults, and prints where the bodies end.
 import { readFileSync } from 'node:fs';
-import rapier from '@dimforge/rapier3d-compat';
+import { createRequire } from 'node:module';
 
+const rapier = createRequire(new URL('../../../../web/', import.meta.url))('@dimforge/rapier3d-compat');
 const { seconds, scenes } = JSON.parse(readFileSync('scenes.json'));
 const { ColliderDesc, JointData, RigidBodyDesc } = rapier;
 await rapier.init();

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test, vi } from 'vitest';
-import { Link } from '../src/modules/voice/link';
-import { Partner } from '../src/modules/voice/partner';
+import { Link } from '../link';
+import { Partner } from '../partner';
 
 const AUDIO = 'v=0\r\nm=audio 9 UDP/TLS/RTP/SAVPF 111\r\n';
 

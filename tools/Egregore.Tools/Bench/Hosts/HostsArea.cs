@@ -131,7 +131,7 @@ public sealed class HostsArea : IBenchArea
 
     private static async Task<Measure[]> DownloadAsync(BenchContext context, CancellationToken cancellation)
     {
-        var scripts = Path.Combine(context.PeersDirectory, "../../../web/dist-modules/hosts");
+        var scripts = Path.Combine(context.PeersDirectory, "../../../modules/Hosts/web/dist");
         var mqtt = Kilobytes(scripts, "mqtt*.br");
         Measure[] measures =
         [
