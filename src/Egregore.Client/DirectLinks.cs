@@ -8,9 +8,9 @@ namespace Egregore.Client;
 
 /// <summary>
 /// The direct links of a native client: one WebRTC peer connection for each neighbour. Each has the same two negotiated
-/// channels as in the browser (web/src/edge/rtc.ts): id 0, <c>reliable</c>, and id 1, <c>motion</c>, which is unordered
-/// and never retransmitted. Everything runs on the client's thread, except the WebRTC handlers, which fill a queue that
-/// <see cref="Pump"/> drains.
+/// channels as in the browser (web/src/interop/rtc.ts): id 0, <c>reliable</c>, and id 1, <c>motion</c>, which is
+/// unordered and never retransmitted. Everything runs on the client's thread, except the WebRTC handlers, which fill a
+/// queue that <see cref="Pump"/> drains.
 /// </summary>
 /// <param name="host">The sockets, shared by all clients in the process.</param>
 /// <param name="certificate">The certificate presented to every peer.</param>

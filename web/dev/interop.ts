@@ -1,10 +1,10 @@
-import { cryptoPublicKey, cryptoStart, cryptoVerify, sign } from '../src/edge/crypto';
-import { readRecords } from '../src/edge/queue';
-import { RtcEvent, RtcLinks } from '../src/edge/rtc';
-import { readValue, writeValue } from '../src/edge/store';
+import { cryptoPublicKey, cryptoStart, cryptoVerify, sign } from '../src/interop/crypto';
+import { readRecords } from '../src/interop/queue';
+import { RtcEvent, RtcLinks } from '../src/interop/rtc';
+import { readValue, writeValue } from '../src/interop/store';
 import { storeImports } from '../src/runtime/store';
 
-/** The checks of the edge modules that need a real browser. test/browser.test.ts runs them. */
+/** The checks of the interop modules that need a real browser. test/browser.test.ts runs them. */
 const checks = {
   async identity() {
     await cryptoStart(location.search);

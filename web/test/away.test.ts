@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { awayText, endMessage, endText, readRefusal } from '../src/edge/away';
-import { fromBase64, toBase64, toBase64Url } from '../src/edge/bytes';
+import { awayText, endMessage, endText, readRefusal } from '../src/interop/away';
+import { fromBase64, toBase64, toBase64Url } from '../src/interop/bytes';
 import { RefusalCode } from '../src/wire/egregore_generated';
 
 it('explains why there is no session, and what to do about it', () => {

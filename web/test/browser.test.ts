@@ -2,9 +2,9 @@ import type { Browser, Page } from 'playwright-core';
 import { createServer, type ViteDevServer } from 'vite';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { launch } from '../dev/browser';
-import type {} from '../dev/edge';
+import type {} from '../dev/interop';
 
-// Tests in a real browser: the edge modules that need one.
+// Tests in a real browser: the interop modules that need one.
 let server: ViteDevServer;
 let browser: Browser;
 let address: string;
@@ -38,9 +38,9 @@ async function open(path: string, viewport = { width: 480, height: 300 }, more: 
   return page;
 }
 
-describe('the edge in a browser', () => {
+describe('interop in a browser', () => {
   const openChecks = async () => {
-    const page = await open('/dev/edge.html');
+    const page = await open('/dev/interop.html');
     await page.waitForFunction(() => window.checks !== undefined);
     return page;
   };
@@ -60,10 +60,10 @@ describe('the edge in a browser', () => {
       await second.waitForFunction(() => window.checks !== undefined);
       return (await second.evaluate(() => window.checks!.identity())).key;
     };
-    expect(await keyAt('/dev/edge.html')).not.toEqual(first.key);
-    const named = await keyAt('/dev/edge.html?identity=ada');
-    expect(await keyAt('/dev/edge.html?identity=bob')).not.toEqual(named);
-    expect(await keyAt('/dev/edge.html?identity=ada')).toEqual(named);
+    expect(await keyAt('/dev/interop.html')).not.toEqual(first.key);
+    const named = await keyAt('/dev/interop.html?identity=ada');
+    expect(await keyAt('/dev/interop.html?identity=bob')).not.toEqual(named);
+    expect(await keyAt('/dev/interop.html?identity=ada')).toEqual(named);
     await page.context().close();
   });
 

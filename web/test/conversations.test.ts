@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { CoreHost, Identity } from '../src/client/core';
 import type { GameDescription } from '../src/client/description';
-import { fromBase64, fromUtf8, toUtf8 } from '../src/edge/bytes';
+import { fromBase64, fromUtf8, toUtf8 } from '../src/interop/bytes';
 import { writeTakeover } from '../src/runtime/takeover';
 import { ThinCore } from '../src/thin/core';
 import { Kind } from '../src/wire/egregore_generated';

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { Progress } from '../src/client/progress';
-import { startError } from '../src/edge/away';
-import { request, sessionAddress, sessionFindPlayer, sessionUse } from '../src/edge/session';
+import { startError } from '../src/interop/away';
+import { request, sessionAddress, sessionFindPlayer, sessionUse } from '../src/interop/session';
 
 afterEach(() => {
   vi.unstubAllGlobals();

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { closeDeadConnections, send } from '../src/edge/http';
+import { closeDeadConnections, send } from '../src/interop/http';
 
 afterEach(() => {
   vi.useRealTimers();

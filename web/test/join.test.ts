@@ -9,7 +9,7 @@ import * as wire from '../src/wire/messages';
 import { answerTo, game, repliesTo } from './fake-server';
 
 // WebCrypto answers in real time.
-vi.mock('../src/edge/crypto', async (original) => {
+vi.mock('../src/interop/crypto', async (original) => {
   const key = () => new Uint8Array(65);
   const fakes = { cryptoStart: async () => '', cryptoPublicKey: key, playerKey: key, sign: async () => key() };
   return { ...(await original<object>()), ...fakes };

@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { GameDescription } from '../src/client/description';
 import { prepareNetwork } from '../src/client/network';
-import { concat, fromBase64, toUtf8 } from '../src/edge/bytes';
+import { concat, fromBase64, toUtf8 } from '../src/interop/bytes';
 import { Breakdown, type BreakdownHost } from '../src/network/breakdown';
 import type { Share } from '../src/network/share';
 import { readLayout } from '../src/network/deltas';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { exportLargeFunctions, precompile } from '../src/edge/precompile';
+import { exportLargeFunctions, precompile } from '../src/interop/precompile';
 
 const physics = new Uint8Array(
   readFileSync(new URL('../../modules/Helpers/kernels/physics/physics.wasm', import.meta.url)),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { RecordQueue, readRecords } from '../src/edge/queue';
+import { RecordQueue, readRecords } from '../src/interop/queue';
 
 const body = (...bytes: number[]) => Uint8Array.from(bytes);
 

@@ -5,7 +5,7 @@ import type { CoreHost, Identity } from '../src/client/core';
 import type { GameDescription } from '../src/client/description';
 import { playerId } from '../src/client/players';
 import { RowFormat } from '../src/client/rows';
-import { fromBase64, toBase64 } from '../src/edge/bytes';
+import { fromBase64, toBase64 } from '../src/interop/bytes';
 import { canTakeOver, writeTakeover } from '../src/runtime/takeover';
 import { ThinCore } from '../src/thin/core';
 import { Kind, RefusalCode } from '../src/wire/egregore_generated';

@@ -2,7 +2,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import type { GameDescription } from '../src/client/description';
 import { pollRooms, writeRoomOptions, type ListedRoom } from '../src/client/rooms';
 import { RowFormat } from '../src/client/rows';
-import { EgregoreError } from '../src/edge/errors';
+import { EgregoreError } from '../src/interop/errors';
 
 const game = {
   roomOptions: [

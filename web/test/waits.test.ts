@@ -8,7 +8,7 @@ const sourcesIn = (folder: string) =>
     .filter((file) => file.endsWith('.ts') && !/^(dist|test)\//.test(file))
     .map((file) => `${folder}/${file}`);
 
-it('sends every request and loads every script through edge/http.ts, which has the deadlines', () => {
+it('sends every request and loads every script through interop/http.ts, which has the deadlines', () => {
   const bare = ['web/src', ...MODULES.map(({ name }) => `modules/${name}/web`)]
     .flatMap(sourcesIn)
     .filter((file) => /\bfetch\(|@vite-ignore/.test(readFileSync(`../${file}`, 'utf8')));
@@ -19,6 +19,6 @@ it('sends every request and loads every script through edge/http.ts, which has t
     'modules/Hosts/web/program.ts',
     'web/src/client/bundles.ts',
     'web/src/client/runtime.ts',
-    'web/src/edge/http.ts',
+    'web/src/interop/http.ts',
   ]);
 });

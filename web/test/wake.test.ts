@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { Connection } from '../src/client/connection';
 import type { Core, Identity } from '../src/client/core';
-import { clockNow } from '../src/edge/clock';
-import { closeDeadConnections } from '../src/edge/http';
-import type { SocketListener } from '../src/edge/socket';
+import { clockNow } from '../src/interop/clock';
+import { closeDeadConnections } from '../src/interop/http';
+import type { SocketListener } from '../src/interop/socket';
 import { Kind } from '../src/wire/egregore_generated';
 import { envelope } from '../src/wire/messages';
 
-vi.mock('../src/edge/http');
+vi.mock('../src/interop/http');
 
 beforeEach(() => void (vi.useFakeTimers(), vi.clearAllMocks()));
 afterEach(() => void vi.useRealTimers());

@@ -1,5 +1,5 @@
-import { fromBase64, toBase64Url } from '@web/src/edge/bytes';
-import type { Device } from '@web/src/edge/device';
+import { fromBase64, toBase64Url } from '@web/src/interop/bytes';
+import type { Device } from '@web/src/interop/device';
 
 /** WebAuthn's options in their JSON form. Phones from before 2025 cannot parse that themselves. */
 interface Options {

@@ -1,7 +1,7 @@
 import type { Account, EgregoreError } from '@web/npm/api';
-import { fromBase64 } from '@web/src/edge/bytes';
-import type { AccountSession, Device } from '@web/src/edge/device';
-import { SIGN_IN_REDIRECT, SIGN_IN, tabValue } from '@web/src/edge/store';
+import { fromBase64 } from '@web/src/interop/bytes';
+import type { AccountSession, Device } from '@web/src/interop/device';
+import { SIGN_IN_REDIRECT, SIGN_IN, tabValue } from '@web/src/interop/store';
 import { runPasskey } from './passkeys';
 
 /** `LoginResponse` in modules/Accounts/Egregore.Accounts.Server/Api/PlayerApi.cs. */

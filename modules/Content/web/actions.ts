@@ -1,4 +1,4 @@
-import { send } from '@web/src/edge/http';
+import { send } from '@web/src/interop/http';
 import { block } from './blocking';
 import { createCard, nameOf, statusOf } from './card';
 import { button, h, isTyping, link, reconcile, setStatus } from './dom';

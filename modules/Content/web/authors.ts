@@ -1,5 +1,5 @@
-import { send } from '@web/src/edge/http';
-import { rememberName } from '@web/src/edge/store';
+import { send } from '@web/src/interop/http';
+import { rememberName } from '@web/src/interop/store';
 import { byline } from '@web/src/ui/byline';
 import { element } from './dom';
 import { world } from './session';

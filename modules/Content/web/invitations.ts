@@ -1,7 +1,7 @@
 import type { GameDescription } from '@web/src/client/description';
 import type { World } from '@web/src/client/main';
-import { concat } from '@web/src/edge/bytes';
-import { importScript, send } from '@web/src/edge/http';
+import { concat } from '@web/src/interop/bytes';
+import { importScript, send } from '@web/src/interop/http';
 import type { Meeting } from '../../Hosts/web/types';
 
 type Script = typeof import('../../Hosts/web/anonymous');

@@ -1,7 +1,7 @@
 import './studio.css';
 import type { World } from '@web/src/client/main';
-import { importScript } from '@web/src/edge/http';
-import { rememberedName, tabValue } from '@web/src/edge/store';
+import { importScript } from '@web/src/interop/http';
+import { rememberedName, tabValue } from '@web/src/interop/store';
 import { showBrand } from '@web/src/ui/brand';
 import { detectLlmText, show, updateCards } from './actions';
 import { showAppeals } from './appeals';

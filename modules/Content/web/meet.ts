@@ -1,5 +1,5 @@
 import type { World } from '@web/src/client/main';
-import { fromBase64, toBase64Url } from '@web/src/edge/bytes';
+import { fromBase64, toBase64Url } from '@web/src/interop/bytes';
 import { linkSwitch } from '@web/src/ui/strangers';
 import { ID_BYTES, type Invitations } from './invitations';
 

@@ -1,5 +1,5 @@
 // Writes the requests of sharing.fbs, and reads its responses into plain objects.
-import { toHex } from '@web/src/edge/bytes';
+import { toHex } from '@web/src/interop/bytes';
 import type { Row } from '@web/src/client/rows';
 import type { Table } from '@web/src/wire/table';
 import { readForm } from './fields';

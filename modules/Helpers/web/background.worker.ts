@@ -1,5 +1,5 @@
-import { send as sendRequest } from '@web/src/edge/http';
-import { Refused } from '@web/src/edge/session';
+import { send as sendRequest } from '@web/src/interop/http';
+import { Refused } from '@web/src/interop/session';
 import type { FromBackground, LoginAnswer, Throttle, ToBackground } from './background.messages';
 import type { HostedRun } from './hosted';
 import { Kernels } from './kernels';

@@ -1,6 +1,6 @@
 import { fetchAsOperator, needsKey } from '@web/src/ui/key';
 import { set } from '@web/src/ui/table';
-import { sessionAddress, sessionTicketFor } from '@web/src/edge/session';
+import { sessionAddress, sessionTicketFor } from '@web/src/interop/session';
 import { BackgroundHelper } from './background';
 import type { Activity, Login } from './background.messages';
 import { formatPercent } from './format';

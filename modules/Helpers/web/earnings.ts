@@ -1,8 +1,8 @@
 import { describe } from '@web/src/client/login';
 import { counted, formatMoney, type Currency } from '@web/src/ui/money';
 import { table, text } from '@web/src/ui/table';
-import { messageOf } from '@web/src/edge/errors';
-import { post, request, sessionTicket } from '@web/src/edge/session';
+import { messageOf } from '@web/src/interop/errors';
+import { post, request, sessionTicket } from '@web/src/interop/session';
 import type { Ledger } from './ledger';
 import { element } from './view';
 

@@ -1,5 +1,5 @@
 import type { Module } from '@web/npm/api';
-import { toHex } from '@web/src/edge/bytes';
+import { toHex } from '@web/src/interop/bytes';
 
 /** The first byte of a request to the module, as in `NpcClientModule.cs`. */
 const STEP = { identify: 0, start: 1, continue: 2 };

@@ -1,5 +1,5 @@
-import { toHex } from '@web/src/edge/bytes';
-import { send, type SendOptions } from '@web/src/edge/http';
+import { toHex } from '@web/src/interop/bytes';
+import { send, type SendOptions } from '@web/src/interop/http';
 import { kernelProblem } from './problem';
 
 const MODULE_BYTES_MAX = 8 << 20;

@@ -1,4 +1,4 @@
-import { toHex } from '@web/src/edge/bytes';
+import { toHex } from '@web/src/interop/bytes';
 import { verdictName, type KernelStanding, type Verdict, type WorkReceipt, type WorkStanding } from './wire';
 
 /** The number of recent tasks that are listed with their receipts. */

@@ -1,5 +1,5 @@
-import { toHex } from '@web/src/edge/bytes';
-import { messageOf } from '@web/src/edge/errors';
+import { toHex } from '@web/src/interop/bytes';
+import { messageOf } from '@web/src/interop/errors';
 import type { HostedKernel } from './hosted';
 import { sha256, type Kernels } from './kernels';
 import { Ledger, type TaskRecord } from './ledger';

@@ -1,5 +1,5 @@
-import { messageOf } from '@web/src/edge/errors';
-import { Refused, sessionTicket } from '@web/src/edge/session';
+import { messageOf } from '@web/src/interop/errors';
+import { Refused, sessionTicket } from '@web/src/interop/session';
 import { RefusalCode } from '@web/src/wire/egregore_generated';
 import {
   HelperHello,

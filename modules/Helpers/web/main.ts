@@ -1,11 +1,11 @@
 import './lend.css';
 import { showBrand } from '@web/src/ui/brand';
-import { toBase64Url, toHex } from '@web/src/edge/bytes';
-import { clockTicker } from '@web/src/edge/clock';
-import { cryptoPublicKey, cryptoStart } from '@web/src/edge/crypto';
-import { messageOf } from '@web/src/edge/errors';
-import { sessionAddress } from '@web/src/edge/session';
-import { storeOnDegraded } from '@web/src/edge/store';
+import { toBase64Url, toHex } from '@web/src/interop/bytes';
+import { clockTicker } from '@web/src/interop/clock';
+import { cryptoPublicKey, cryptoStart } from '@web/src/interop/crypto';
+import { messageOf } from '@web/src/interop/errors';
+import { sessionAddress } from '@web/src/interop/session';
+import { storeOnDegraded } from '@web/src/interop/store';
 import { formatDuration } from '@web/src/ui/format';
 import { text } from '@web/src/ui/table';
 import { EarningsCard, showWanted } from './earnings';

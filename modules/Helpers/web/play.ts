@@ -1,5 +1,5 @@
 import type { Helping } from '@web/npm/api';
-import type { Device } from '@web/src/edge/device';
+import type { Device } from '@web/src/interop/device';
 import { BackgroundHelper } from './background';
 import { readConditions, type DeviceNavigator } from './conditions';
 import { ANSWER_KEY, PlayerHelper } from './consent';

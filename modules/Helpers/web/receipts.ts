@@ -1,4 +1,4 @@
-import { cryptoVerify } from '@web/src/edge/crypto';
+import { cryptoVerify } from '@web/src/interop/crypto';
 import type { HelperWelcome, WorkReceipt } from './wire';
 
 const DOMAIN = 'egregore-receipt-1';

@@ -1,4 +1,4 @@
-import { sleep } from '@web/src/edge/clock';
+import { sleep } from '@web/src/interop/clock';
 import { fetchAsOperator } from '@web/src/ui/key';
 import { MACHINES } from './machines';
 

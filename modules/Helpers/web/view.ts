@@ -1,6 +1,6 @@
 import { formatBytes, formatCount, formatDuration, formatMs } from '@web/src/ui/format';
 import { set, text } from '@web/src/ui/table';
-import { toHex } from '@web/src/edge/bytes';
+import { toHex } from '@web/src/interop/bytes';
 import { formatCredits, formatFuel, formatPercent } from './format';
 import type { Ledger, TaskRecord } from './ledger';
 import type { RunnerState } from './pool';

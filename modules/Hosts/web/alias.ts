@@ -1,7 +1,7 @@
 import type { Alias } from '@web/src/client/core';
 import { playerId } from '@web/src/client/players';
-import { createKeys, exportKey, signWith } from '@web/src/edge/crypto';
-import type { Device } from '@web/src/edge/device';
+import { createKeys, exportKey, signWith } from '@web/src/interop/crypto';
+import type { Device } from '@web/src/interop/device';
 
 const FOLDER = 'hosted/';
 const KEYS = `${FOLDER}keys`;

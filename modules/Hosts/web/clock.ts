@@ -1,4 +1,4 @@
-import { clockNow } from '@web/src/edge/clock';
+import { clockNow } from '@web/src/interop/clock';
 
 /** A clock that can stand still. It never steps back. */
 export class PausableClock {

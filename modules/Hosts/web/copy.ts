@@ -1,5 +1,5 @@
 // The successor's copy of the host's files: first all of them, and then each commit.
-import { concat } from '@web/src/edge/bytes';
+import { concat } from '@web/src/interop/bytes';
 import { Changes, FrameType } from './friends_generated';
 import type { Peers } from './peers';
 import type { Commit, Files } from './types';

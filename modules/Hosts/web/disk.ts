@@ -1,6 +1,6 @@
 import { openDB, type IDBPDatabase } from 'idb';
-import { sleep } from '@web/src/edge/clock';
-import { messageOf } from '@web/src/edge/errors';
+import { sleep } from '@web/src/interop/clock';
+import { messageOf } from '@web/src/interop/errors';
 import { page } from './page';
 import type { Commit, Files } from './types';
 

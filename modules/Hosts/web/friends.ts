@@ -1,7 +1,7 @@
 // Runs a `FriendsRoom` in a page, with its links, its clock and its storage.
-import { fromUtf8, toUtf8 } from '@web/src/edge/bytes';
-import { clockNow, clockTicker } from '@web/src/edge/clock';
-import { messageOf } from '@web/src/edge/errors';
+import { fromUtf8, toUtf8 } from '@web/src/interop/bytes';
+import { clockNow, clockTicker } from '@web/src/interop/clock';
+import { messageOf } from '@web/src/interop/errors';
 import { openDisk, openFolder, type Disk } from './disk';
 import { meet } from './meeting';
 import { page } from './page';

@@ -1,4 +1,4 @@
-import { kernelCall, kernelOpen, kernelsFetch } from '@web/src/edge/kernel';
+import { kernelCall, kernelOpen, kernelsFetch } from '@web/src/interop/kernel';
 import { runKernel } from '../../Helpers/web/abi';
 
 /** Compiles the kernels of the game's simulation, and returns the imports of C#'s `Kernels` and `BrowserSandbox`. */

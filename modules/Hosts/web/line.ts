@@ -1,5 +1,5 @@
 // A pipe in the shapes that the client knows, so that its taps, counters and simulated delays work as with a server.
-import type { Line } from '@web/src/edge/socket';
+import type { Line } from '@web/src/interop/socket';
 import type { Pipe, PipeListener } from './types';
 
 const [OPEN, CLOSED] = [1, 3] as const;
@@ -40,7 +40,7 @@ export class PipeLine implements Line {
     this.readyState = CLOSED;
   }
 
-  /** Has only what edge/rtc.ts uses. The pipe is open already, so any answer opens the channel. */
+  /** Has only what interop/rtc.ts uses. The pipe is open already, so any answer opens the channel. */
   openDatagrams(): RTCPeerConnection {
     const datagrams: Channel = { readyState: 'open', bufferedAmount: 0, send: (bytes) => this.send(bytes, true) };
     const unused: Channel = { ...datagrams, send() {} };

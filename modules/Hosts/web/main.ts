@@ -3,7 +3,7 @@ import type { GameDescription } from '@web/src/client/description';
 import type { HostsScript } from '@web/src/client/hosts';
 import type { JoinOptions } from '@web/src/client/main';
 import type { Progress } from '@web/src/client/progress';
-import type { Device } from '@web/src/edge/device';
+import type { Device } from '@web/src/interop/device';
 import { setFragment } from './address';
 import { loadAlias } from './alias';
 import { Hosted } from './hosted';

@@ -4,7 +4,7 @@
 // makes an offer. If two offers cross, that of the lower id stands. Offers and answers are signed for one receiver, and
 // contain the fingerprint of the link's DTLS key, so an open link proves who is at its other end.
 import type { GameDescription } from '@web/src/client/description';
-import { clockNow, clockTicker } from '@web/src/edge/clock';
+import { clockNow, clockTicker } from '@web/src/interop/clock';
 import { Bucket } from '@web/src/thin/bucket';
 import { Link } from './link';
 import { Relay, throughBroker, throughServer } from './relays';

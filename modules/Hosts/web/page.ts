@@ -1,6 +1,6 @@
 import type { Alias } from '@web/src/client/core';
 import type { GameDescription } from '@web/src/client/description';
-import type { Device } from '@web/src/edge/device';
+import type { Device } from '@web/src/interop/device';
 
 export interface Page extends Pick<Device, 'address' | 'error'>, Omit<Alias, 'iceServers'> {
   game: GameDescription;

@@ -1,4 +1,4 @@
-import { viewOf } from '@web/src/edge/bytes';
+import { viewOf } from '@web/src/interop/bytes';
 import { FrameType, Status } from './friends_generated';
 import type { Meeting } from './types';
 

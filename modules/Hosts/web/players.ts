@@ -1,5 +1,5 @@
 // Which of the browser's numbered players a tab is in a hosted room. See docs/internals/hosts.md.
-import { tabValue } from '@web/src/edge/store';
+import { tabValue } from '@web/src/interop/store';
 import { lock } from './disk';
 import { DEVICES_MAX } from './meeting';
 

@@ -1,7 +1,7 @@
 // The routes of a meeting's signals: the game's server, and MQTT brokers. Neither is trusted.
-import { concat, toUtf8 } from '@web/src/edge/bytes';
-import { clockNow } from '@web/src/edge/clock';
-import { request, sessionTicketFor } from '@web/src/edge/session';
+import { concat, toUtf8 } from '@web/src/interop/bytes';
+import { clockNow } from '@web/src/interop/clock';
+import { request, sessionTicketFor } from '@web/src/interop/session';
 import { IceServers, Kind, Ping, Refusal } from '@web/src/wire/egregore_generated';
 import { Envelope, envelope } from '@web/src/wire/envelope';
 import { EVERYBODY, randomHex, type Identity } from './signals';

@@ -1,4 +1,4 @@
-import { viewOf } from '@web/src/edge/bytes';
+import { viewOf } from '@web/src/interop/bytes';
 import { Copy } from './copy';
 import { FrameType } from './friends_generated';
 import { Hosting, SOLO_FILE, type Inheritance, type RoomDevice } from './hosting';

@@ -1,6 +1,6 @@
 // Save slots are among the device's files: `saves/PLAYER/SLOT/info` is JSON, and `saves/PLAYER/SLOT/file` is the save.
 import type { SavedRoom } from '@web/npm/api';
-import { fromUtf8 } from '@web/src/edge/bytes';
+import { fromUtf8 } from '@web/src/interop/bytes';
 import { openFolder } from './disk';
 import { page } from './page';
 import type { Files } from './types';

@@ -1,6 +1,6 @@
 // What the devices of a meeting tell each other through a relay. See "Meetings" in docs/internals/hosts.md.
-import { concat, fromUtf8, toHex, toUtf8 } from '@web/src/edge/bytes';
-import { createKeys, cryptoVerify, exportKey, signWith } from '@web/src/edge/crypto';
+import { concat, fromUtf8, toHex, toUtf8 } from '@web/src/interop/bytes';
+import { createKeys, cryptoVerify, exportKey, signWith } from '@web/src/interop/crypto';
 
 /** As `Introducer.SignalBytesMax`. An offer takes about 1 kB. */
 export const SIGNAL_BYTES_MAX = 8192;

@@ -1,8 +1,8 @@
 // The two places in which a page can have a room without a server.
 import type { GameDescription } from '@web/src/client/description';
 import type { JoinOptions } from '@web/src/client/main';
-import { sleep } from '@web/src/edge/clock';
-import { tabValue } from '@web/src/edge/store';
+import { sleep } from '@web/src/interop/clock';
+import { tabValue } from '@web/src/interop/store';
 import { openDisk, openFolder, type Disk } from './disk';
 import { openFriends } from './friends';
 import { holdStoredRelease, isOnlyRelease, keepOffline } from './offline';

@@ -1,7 +1,7 @@
 // Runs the server's core for a page. A worker's timers keep their pace while the tab is hidden.
 import type { ErrorCode } from '@web/npm/api';
-import { messageOf } from '@web/src/edge/errors';
-import { nextTask } from '@web/src/edge/task';
+import { messageOf } from '@web/src/interop/errors';
+import { nextTask } from '@web/src/interop/task';
 import { PausableClock } from './clock';
 import { batching, type Command, type Report, type ServerCommand, type ServerReport } from './commands';
 import { bootProgram, type Program, type RunningServer } from './program';

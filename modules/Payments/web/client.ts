@@ -1,7 +1,7 @@
-import { toBase64Url } from '@web/src/edge/bytes';
-import type { Device } from '@web/src/edge/device';
-import { post, Refused } from '@web/src/edge/session';
-import { tabValue } from '@web/src/edge/store';
+import { toBase64Url } from '@web/src/interop/bytes';
+import type { Device } from '@web/src/interop/device';
+import { post, Refused } from '@web/src/interop/session';
+import { tabValue } from '@web/src/interop/store';
 
 /** The players' routes of `/api/payments`, called on behalf of a device. */
 export function connect(device: Device) {

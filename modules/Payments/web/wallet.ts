@@ -1,6 +1,6 @@
 import { button, h } from '@web/src/ui/dom';
-import type { Device } from '@web/src/edge/device';
-import { messageOf } from '@web/src/edge/errors';
+import type { Device } from '@web/src/interop/device';
+import { messageOf } from '@web/src/interop/errors';
 import type { AccountPage, AccountSection } from '../../Accounts/web/section';
 import { chart } from './chart';
 import { connect } from './client';

@@ -1,4 +1,4 @@
-import { linkWithStrangers } from '@web/src/edge/consent';
+import { linkWithStrangers } from '@web/src/interop/consent';
 import { Link } from './link';
 import { Partner } from './partner';
 import type * as api from './public/modules/voice';

@@ -3,7 +3,7 @@ using System.Runtime.Versioning;
 
 namespace Egregore.Browser.Interop;
 
-/// <summary>web/src/edge/crypto.ts: the tab's key pair, in WebCrypto.</summary>
+/// <summary>web/src/interop/crypto.ts: the tab's key pair, in WebCrypto.</summary>
 [SupportedOSPlatform("browser")]
 internal static partial class Crypto
 {

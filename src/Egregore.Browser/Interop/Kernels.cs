@@ -3,7 +3,7 @@ using System.Runtime.Versioning;
 
 namespace Egregore.Browser.Interop;
 
-/// <summary>web/src/edge/kernel.ts: runs kernels in the tab's own thread.</summary>
+/// <summary>web/src/interop/kernel.ts: runs kernels in the tab's own thread.</summary>
 [SupportedOSPlatform("browser")]
 internal static partial class Kernels
 {

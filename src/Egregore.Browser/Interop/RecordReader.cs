@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Egregore.Browser.Interop;
 
 /// <summary>
-/// Reads the records that web/src/edge/queue.ts has packed, each <c>[u16 source][u8 type][u8 0][u32 length][length
+/// Reads the records that web/src/interop/queue.ts has packed, each <c>[u16 source][u8 type][u8 0][u32 length][length
 /// bytes]</c>, little-endian.
 /// </summary>
 internal ref struct RecordReader(ReadOnlySpan<byte> packed)

@@ -3,7 +3,7 @@ using System.Runtime.Versioning;
 
 namespace Egregore.Browser.Interop;
 
-/// <summary>web/src/edge/rtc.ts: direct links, each named by an index while it lives.</summary>
+/// <summary>web/src/interop/rtc.ts: direct links, each named by an index while it lives.</summary>
 [SupportedOSPlatform("browser")]
 internal static partial class Rtc
 {

@@ -1,6 +1,6 @@
-import { startError } from '../edge/away';
-import { cryptoStart } from '../edge/crypto';
-import { post, Refused, sessionTicket } from '../edge/session';
+import { startError } from '../interop/away';
+import { cryptoStart } from '../interop/crypto';
+import { post, Refused, sessionTicket } from '../interop/session';
 import { showBrand } from '../ui/brand';
 import '../ui/page.css';
 

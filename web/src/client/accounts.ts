@@ -1,6 +1,6 @@
-import { cryptoUsePlayerKey } from '../edge/crypto';
-import type { AccountSession } from '../edge/device';
-import { EgregoreError } from '../edge/errors';
+import { cryptoUsePlayerKey } from '../interop/crypto';
+import type { AccountSession } from '../interop/device';
+import { EgregoreError } from '../interop/errors';
 import type { GameDescription } from './description';
 import { connectScript } from './scripts';
 

@@ -1,9 +1,9 @@
-import { readRefusal, type Refusal } from '../edge/away';
-import { fromUtf8 } from '../edge/bytes';
-import { clockNow } from '../edge/clock';
-import { closeDeadConnections } from '../edge/http';
-import { Refused } from '../edge/session';
-import { Socket, type Line } from '../edge/socket';
+import { readRefusal, type Refusal } from '../interop/away';
+import { fromUtf8 } from '../interop/bytes';
+import { clockNow } from '../interop/clock';
+import { closeDeadConnections } from '../interop/http';
+import { Refused } from '../interop/session';
+import { Socket, type Line } from '../interop/socket';
 import { Kind, RefusalCode } from '../wire/egregore_generated';
 import * as wire from '../wire/messages';
 import type { Core, Identity } from './core';

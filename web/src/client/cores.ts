@@ -1,6 +1,6 @@
-import { startError } from '../edge/away';
-import type { EgregoreError } from '../edge/errors';
-import type { Socket } from '../edge/socket';
+import { startError } from '../interop/away';
+import type { EgregoreError } from '../interop/errors';
+import type { Socket } from '../interop/socket';
 import type { RuntimeCore } from '../runtime/core';
 import type { Runtime } from '../runtime/main';
 import { ThinCore } from '../thin/core';

@@ -1,6 +1,6 @@
 // The client's side of rooms that players host. Everything else is in /modules/hosts.js (modules/Hosts/web).
 import type { Host, HostKind, SavedRoom } from '../../npm/api';
-import { EgregoreError, type ErrorCode } from '../edge/errors';
+import { EgregoreError, type ErrorCode } from '../interop/errors';
 import type { Login } from './connection';
 import type { Alias } from './core';
 import type { GameDescription } from './description';

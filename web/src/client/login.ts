@@ -1,6 +1,6 @@
-import { clockNow, sleep } from '../edge/clock';
-import type { SendOptions } from '../edge/http';
-import { Refused, request, sessionAddress, sessionFind, sessionTicket } from '../edge/session';
+import { clockNow, sleep } from '../interop/clock';
+import type { SendOptions } from '../interop/http';
+import { Refused, request, sessionAddress, sessionFind, sessionTicket } from '../interop/session';
 import { RefusalCode } from '../wire/egregore_generated';
 import type { Login } from './connection';
 import type { GameDescription } from './description';

@@ -1,4 +1,4 @@
-import { clockNow, clockTicker, TICK_MS } from '../edge/clock';
+import { clockNow, clockTicker, TICK_MS } from '../interop/clock';
 
 /** If frames stall for this long, as in a hidden tab or a covered window, a worker's timer drives the steps instead. */
 const STALLED_MS = 120;

@@ -1,8 +1,8 @@
 import type { Account, Helping, HostKind, LoadOptions, SavedRoom, SaveOptions, TiledMap } from '../../npm/api';
-import { startError } from '../edge/away';
-import { sleep } from '../edge/clock';
-import { cryptoStart, playerKey } from '../edge/crypto';
-import { EgregoreError, isTransient, type ErrorCode } from '../edge/errors';
+import { startError } from '../interop/away';
+import { sleep } from '../interop/clock';
+import { cryptoStart, playerKey } from '../interop/crypto';
+import { EgregoreError, isTransient, type ErrorCode } from '../interop/errors';
 import {
   request,
   sessionAddress,
@@ -14,7 +14,7 @@ import {
   sessionUse,
   type RoomInfo,
   type RoomRequest,
-} from '../edge/session';
+} from '../interop/session';
 import { accountSession, checkAccount, logIn } from './accounts';
 import { showBanner } from './banner';
 import { importBundle } from './bundles';
@@ -31,10 +31,10 @@ import { pollRooms, roomSource, writeRoomOptions, type ListedRoom } from './room
 import { setResumed } from './resume';
 import { dotnet, loadRuntime } from './runtime';
 import { connectScript, lacksScript } from './scripts';
-import { SIGN_IN_REDIRECT, rememberName, restoreQuery, tabValue } from '../edge/store';
+import { SIGN_IN_REDIRECT, rememberName, restoreQuery, tabValue } from '../interop/store';
 import { enterWorld, type EnterOptions, type World } from './world';
 
-export { linkWithStrangers } from '../edge/consent';
+export { linkWithStrangers } from '../interop/consent';
 export { resumed } from './resume';
 export type { JoinOptions } from './options';
 export type { Player } from './players';

@@ -1,6 +1,6 @@
-import { startError } from '../edge/away';
-import { toBase64, toBase64Url } from '../edge/bytes';
-import { Refused, request, sessionFind, sessionTicket } from '../edge/session';
+import { startError } from '../interop/away';
+import { toBase64, toBase64Url } from '../interop/bytes';
+import { Refused, request, sessionFind, sessionTicket } from '../interop/session';
 import { RefusalCode } from '../wire/egregore_generated';
 import type { Progress } from './progress';
 

@@ -1,6 +1,6 @@
 // The interface between the client and the bundle network/main.ts.
 import type { NetworkMonitor, Status } from '../../npm/api';
-import type { Transmit } from '../edge/carry';
+import type { Transmit } from '../interop/carry';
 import type { Connection } from './connection';
 import type { Cores } from './cores';
 import type { GameDescription } from './description';

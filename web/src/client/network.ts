@@ -1,6 +1,6 @@
 // What loads the network overlay and the simulation of a slow network. Both are in the bundle network/main.ts.
-import { setTransmit } from '../edge/carry';
-import { tabValue } from '../edge/store';
+import { setTransmit } from '../interop/carry';
+import { tabValue } from '../interop/store';
 import { importBundle } from './bundles';
 import type { GameDescription } from './description';
 import { logError } from './table';

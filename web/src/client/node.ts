@@ -1,9 +1,9 @@
 // `egregore/node`: the thin client for tests and tools. Each `connect` is another player.
 import type { ConnectOptions } from '../../npm/node';
-import { startError } from '../edge/away';
-import { createKeys, exportKey, signWith } from '../edge/crypto';
-import { EgregoreError } from '../edge/errors';
-import { post, request, sessionAddress, sessionTicketFor, type RoomInfo } from '../edge/session';
+import { startError } from '../interop/away';
+import { createKeys, exportKey, signWith } from '../interop/crypto';
+import { EgregoreError } from '../interop/errors';
+import { post, request, sessionAddress, sessionTicketFor, type RoomInfo } from '../interop/session';
 import type { Login } from './connection';
 import { Leaderboard } from './leaderboard';
 import { describe } from './login';

@@ -1,5 +1,5 @@
 import type { HostOptions, LoadOptions, StatusChange } from '../../npm/api';
-import type { RoomRequest } from '../edge/session';
+import type { RoomRequest } from '../interop/session';
 import type { Party } from './matches';
 
 /**

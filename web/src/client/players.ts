@@ -1,4 +1,4 @@
-import { toHex, viewOf } from '../edge/bytes';
+import { toHex, viewOf } from '../interop/bytes';
 import { camelCase, type FixedField, type MotionDescription } from './description';
 import { clamped, fixedValue } from './values';
 

@@ -1,5 +1,5 @@
 import type { StatusChange } from '../../npm/api';
-import { EgregoreError } from '../edge/errors';
+import { EgregoreError } from '../interop/errors';
 import { showBanner } from './banner';
 
 /** A step of joining that takes longer than this many milliseconds is shown to the player. */

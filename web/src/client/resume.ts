@@ -1,7 +1,7 @@
 // A page reloads when its world runs another version of the game. This file carries the player across that reload.
 import type { JoinOptions } from './options';
-import { sessionAddress } from '../edge/session';
-import { tabValue } from '../edge/store';
+import { sessionAddress } from '../interop/session';
+import { tabValue } from '../interop/store';
 
 /** In `sessionStorage`. `npm/index.js` reads it too. */
 const RESUMED = 'egregore.resumed';

@@ -1,7 +1,7 @@
-import { startError } from '../edge/away';
-import { fromBase64 } from '../edge/bytes';
-import { EgregoreError, messageOf } from '../edge/errors';
-import { request, type RoomInfo } from '../edge/session';
+import { startError } from '../interop/away';
+import { fromBase64 } from '../interop/bytes';
+import { EgregoreError, messageOf } from '../interop/errors';
+import { request, type RoomInfo } from '../interop/session';
 import type { GameDescription } from './description';
 import { requireServer } from './hosts';
 import { RowFormat, type Row } from './rows';

@@ -1,4 +1,4 @@
-import { fromUtf8, toUtf8, viewOf } from '../edge/bytes';
+import { fromUtf8, toUtf8, viewOf } from '../interop/bytes';
 import { camelCase, type Field, type FieldType, type NestedTable } from './description';
 import { fixedValue, mismatch, objectOf } from './values';
 

@@ -1,7 +1,7 @@
-import { startError } from '../edge/away';
-import { transmit } from '../edge/carry';
-import { playerKey, sign, storeOf } from '../edge/crypto';
-import { sessionAddress } from '../edge/session';
+import { startError } from '../interop/away';
+import { transmit } from '../interop/carry';
+import { playerKey, sign, storeOf } from '../interop/crypto';
+import { sessionAddress } from '../interop/session';
 import type { Runtime } from '../runtime/main';
 import { importBundle } from './bundles';
 import type { GameDescription } from './description';

@@ -1,7 +1,7 @@
 // The server's save slots. This is a bundle of its own, so it gets the page's session as arguments.
 import type { SavedRoom } from '../../npm/api';
-import type * as session from '../edge/session';
-import { tabValue } from '../edge/store';
+import type * as session from '../interop/session';
+import { tabValue } from '../interop/store';
 
 /** Transferring a save file can take a long time. */
 const FILE_MS_MAX = 120_000;

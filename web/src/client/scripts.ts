@@ -1,5 +1,5 @@
-import { device, type Device } from '../edge/device';
-import { importScript, send } from '../edge/http';
+import { device, type Device } from '../interop/device';
+import { importScript, send } from '../interop/http';
 
 /** Loads `/modules/NAME.js`, and hands it this page's key and server. Rejects with the code `unreachable`. */
 export async function connectScript<T>(name: string): Promise<T> {

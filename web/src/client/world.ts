@@ -1,11 +1,11 @@
 import type { Host, LeaderboardOptions, NetworkMonitor, Said, Status, StatusChange, Trace } from '../../npm/api';
-import { awayText, endMessage, endText, readRefusal } from '../edge/away';
-import { fromBase64 } from '../edge/bytes';
-import { setTransmit } from '../edge/carry';
-import { clockNow } from '../edge/clock';
-import { callCode, EgregoreError, isTransient, messageOf, type ErrorCode } from '../edge/errors';
-import type { LinkStats } from '../edge/rtc';
-import { storeOnDegraded, tabValue } from '../edge/store';
+import { awayText, endMessage, endText, readRefusal } from '../interop/away';
+import { fromBase64 } from '../interop/bytes';
+import { setTransmit } from '../interop/carry';
+import { clockNow } from '../interop/clock';
+import { callCode, EgregoreError, isTransient, messageOf, type ErrorCode } from '../interop/errors';
+import type { LinkStats } from '../interop/rtc';
+import { storeOnDegraded, tabValue } from '../interop/store';
 import type { TabExports } from '../runtime/frame';
 import type { Runtime } from '../runtime/main';
 import type { Replay, ReplayOptions } from '../runtime/replay';

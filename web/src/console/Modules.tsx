@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'react';
-import { importScript } from '../edge/http';
+import { importScript } from '../interop/http';
 import { formatLabel, labelledValues } from '../ui/format';
 import { showValues, type PanelWorld } from '../ui/table';
 import { LIVE_MS, MAIN, roomPath, useApi } from './api';

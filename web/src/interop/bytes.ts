@@ -2,8 +2,8 @@
  * Bytes as they cross between C# and TypeScript.
  *
  * A `Span<byte>` that C# marshals as `JSType.MemoryView` has these members, and so has a `Uint8Array` (`byte[]`): every
- * edge function takes either. A view of a span is valid only during the call, so whatever outlives the call is copied
- * first.
+ * interop function takes either. A view of a span is valid only during the call, so whatever outlives the call is
+ * copied first.
  */
 export interface ByteView {
   readonly byteLength: number;

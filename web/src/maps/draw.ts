@@ -1,5 +1,5 @@
 import type { DrawMapOptions, TiledMap } from '../../npm/api';
-import { EgregoreError } from '../edge/errors';
+import { EgregoreError } from '../interop/errors';
 import { FLIP_BITS, rectangleOf, type Drawing, type Layer, type Rectangle, type Tile } from './drawing';
 
 /** The copies of a repeating image in one frame. */

@@ -1,7 +1,7 @@
 // The bundle behind `loadMap`.
 import type { TiledMap } from '../../npm/api';
-import { EgregoreError } from '../edge/errors';
-import { send, unreachable } from '../edge/http';
+import { EgregoreError } from '../interop/errors';
+import { send, unreachable } from '../interop/http';
 import { mapOf } from './draw';
 import type { Drawing } from './drawing';
 

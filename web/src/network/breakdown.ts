@@ -1,5 +1,5 @@
 import { camelCase, type GameDescription } from '../client/description';
-import { concat, viewOf } from '../edge/bytes';
+import { concat, viewOf } from '../interop/bytes';
 import { Kind } from '../wire/egregore_generated';
 import * as wire from '../wire/messages';
 import { DeltaMeter, type Layout } from './deltas';

@@ -1,5 +1,5 @@
-import type { Transmit } from '../edge/carry';
-import { clockNow, clockTicker } from '../edge/clock';
+import type { Transmit } from '../interop/carry';
+import { clockNow, clockTicker } from '../interop/clock';
 
 /** How often delayed messages are checked, in milliseconds. */
 const RELEASE_MS = 4;

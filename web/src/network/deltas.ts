@@ -1,6 +1,6 @@
 // Measures the parts of a delta without applying it. docs/reference/server-protocol.md describes the format.
 import { camelCase, type GameDescription } from '../client/description';
-import { fromUtf8, viewOf } from '../edge/bytes';
+import { fromUtf8, viewOf } from '../interop/bytes';
 import { HAS_CELLS, HAS_CLOCK, HAS_LAYOUT, HAS_STEP, MORE_MASKS, Reader } from '../thin/delta';
 import type { Share } from './share';
 

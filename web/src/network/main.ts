@@ -2,7 +2,7 @@
 import type { NetworkMonitor } from '../../npm/api';
 import type { NetworkSource } from '../client/monitoring';
 import { OVERLAY_OPEN } from '../client/network';
-import { tabValue } from '../edge/store';
+import { tabValue } from '../interop/store';
 import { Monitor } from './monitor';
 import { Overlay } from './overlay';
 

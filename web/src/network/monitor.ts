@@ -1,6 +1,6 @@
 import type { Ghost, NetworkReport } from '../../npm/api';
 import type { NetworkSource } from '../client/monitoring';
-import { clockNow } from '../edge/clock';
+import { clockNow } from '../interop/clock';
 import type { RuntimeCore } from '../runtime/core';
 import { Kind } from '../wire/egregore_generated';
 import * as wire from '../wire/messages';

@@ -1,6 +1,6 @@
 // Measures the parts of a rollback room's messages. TickRecorder.cs and PublicState.cs describe the format.
 import { camelCase, type GameDescription } from '../client/description';
-import { fromUtf8, toUtf8, viewOf } from '../edge/bytes';
+import { fromUtf8, toUtf8, viewOf } from '../interop/bytes';
 import { Reader } from '../thin/delta';
 import { SNAPSHOT_HEADER_BYTES } from '../thin/visible';
 import { ModuleMessage } from '../wire/messages';

@@ -1,4 +1,4 @@
-import { messageOf } from '../edge/errors';
+import { messageOf } from '../interop/errors';
 import { fromCdn } from './cdn';
 import { dev } from './dev';
 import type { TabExports } from './frame';

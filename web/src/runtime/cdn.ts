@@ -1,8 +1,8 @@
 // Downloads from a CDN that nobody trusts. With the browser's integrity check, a stalled file looks like a slow one.
 import type { GameDescription } from '../client/description';
-import { toHex } from '../edge/bytes';
-import { messageOf } from '../edge/errors';
-import { send } from '../edge/http';
+import { toHex } from '../interop/bytes';
+import { messageOf } from '../interop/errors';
+import { send } from '../interop/http';
 
 /** A download ends if all of them together receive less than this in one interval. */
 const INTERVAL_BYTES_MIN = 16_000;

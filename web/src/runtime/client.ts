@@ -1,14 +1,14 @@
 // /egregore-client.js: what C#'s GameClient imports in an application that starts .NET itself, such as Blazor.
-import { toBase64, type ByteView } from '../edge/bytes';
-import { cryptoStart, sign, storeOf } from '../edge/crypto';
-import { kernelsFetch } from '../edge/kernel';
-import { rtcConfigure as configure } from '../edge/rtc';
-import { storeOnDegraded } from '../edge/store';
+import { toBase64, type ByteView } from '../interop/bytes';
+import { cryptoStart, sign, storeOf } from '../interop/crypto';
+import { kernelsFetch } from '../interop/kernel';
+import { rtcConfigure as configure } from '../interop/rtc';
+import { storeOnDegraded } from '../interop/store';
 import { storeImports } from './store';
 
-export { cryptoPublicKey, cryptoVerify } from '../edge/crypto';
-export { kernelCall, kernelLoad, kernelOpen, kernelRun } from '../edge/kernel';
-export { rtcClose, rtcDrain, rtcOffer, rtcSend, rtcSignal } from '../edge/rtc';
+export { cryptoPublicKey, cryptoVerify } from '../interop/crypto';
+export { kernelCall, kernelLoad, kernelOpen, kernelRun } from '../interop/kernel';
+export { rtcClose, rtcDrain, rtcOffer, rtcSend, rtcSignal } from '../interop/rtc';
 export const { storeLoad, storeTake, storeSave } = storeImports(() => storeOf());
 
 let identity: Promise<string> | undefined;

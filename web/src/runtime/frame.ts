@@ -1,4 +1,4 @@
-// The calls from TypeScript to C# (`src/Egregore.Browser`). `step` returns records, packed as edge/queue.ts packs
+// The calls from TypeScript to C# (`src/Egregore.Browser`). `step` returns records, packed as interop/queue.ts packs
 // them. FrameFormat.cs defines their bodies, and frame_generated.ts reads them.
 
 /** What C# exports; `boot.ts` takes the methods with C#'s capital initials. */

@@ -1,12 +1,21 @@
 // A bundle of its own, which /egregore.js loads with .NET. The two share no state, except through `Page`.
 import type { Alias, CoreHost, Identity } from '../client/core';
-import { toBase64, type ByteView } from '../edge/bytes';
-import { setTransmit } from '../edge/carry';
-import { cryptoRandom, cryptoVerify } from '../edge/crypto';
-import { messageOf } from '../edge/errors';
-import { kernelCall, kernelLoad, kernelOpen, kernelRun, kernelsFetch } from '../edge/kernel';
-import { rtcClose, rtcConfigure, rtcDrain, rtcHideAddress, rtcLinks, rtcOffer, rtcSend, rtcSignal } from '../edge/rtc';
-import type { Socket } from '../edge/socket';
+import { toBase64, type ByteView } from '../interop/bytes';
+import { setTransmit } from '../interop/carry';
+import { cryptoRandom, cryptoVerify } from '../interop/crypto';
+import { messageOf } from '../interop/errors';
+import { kernelCall, kernelLoad, kernelOpen, kernelRun, kernelsFetch } from '../interop/kernel';
+import {
+  rtcClose,
+  rtcConfigure,
+  rtcDrain,
+  rtcHideAddress,
+  rtcLinks,
+  rtcOffer,
+  rtcSend,
+  rtcSignal,
+} from '../interop/rtc';
+import type { Socket } from '../interop/socket';
 import type { ThinCore } from '../thin/core';
 import { bootTab } from './boot';
 import { fromCdn } from './cdn';

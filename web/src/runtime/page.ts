@@ -1,6 +1,6 @@
 import type { Alias } from '../client/core';
 import type { GameDescription } from '../client/description';
-import type { Transmit } from '../edge/carry';
+import type { Transmit } from '../interop/carry';
 import type { PlayerStore } from './store';
 
 /** What .NET uses of the page's client. */

@@ -1,8 +1,8 @@
 import type { CoreHost, Frame, Identity } from '../client/core';
 import type { Player, PlayerSample } from '../client/players';
 import { RowFormat } from '../client/rows';
-import { fromUtf8, viewOf } from '../edge/bytes';
-import { RECORD_HEAD_BYTES } from '../edge/queue';
+import { fromUtf8, viewOf } from '../interop/bytes';
+import { RECORD_HEAD_BYTES } from '../interop/queue';
 import * as format from './frame_generated';
 import { NeighbourPath, RecordType } from './frame_generated';
 import { dev } from './dev';

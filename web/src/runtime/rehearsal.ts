@@ -1,8 +1,8 @@
 // Warms .NET up between the page's frames. Rehearsal.cs explains how.
 import type { Identity } from '../client/core';
 import type { GameDescription } from '../client/description';
-import { clockNow } from '../edge/clock';
-import { nextTask } from '../edge/task';
+import { clockNow } from '../interop/clock';
+import { nextTask } from '../interop/task';
 import type { ThinCore } from '../thin/core';
 import type { TabExports } from './frame';
 import { writeTakeover } from './takeover';

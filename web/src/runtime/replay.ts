@@ -4,8 +4,8 @@ import { GameEvent, type OnEvent } from '../client/events';
 import { Players, type Player } from '../client/players';
 import { Smoother } from '../client/smooth';
 import { logError, Table } from '../client/table';
-import { EgregoreError, messageOf } from '../edge/errors';
-import { nextTask } from '../edge/task';
+import { EgregoreError, messageOf } from '../interop/errors';
+import { nextTask } from '../interop/task';
 import type { TabExports } from './frame';
 import { FrameReader } from './records';
 

@@ -1,6 +1,6 @@
 import type { Identity } from '../client/core';
 import { inputWriter, type PlayerSample } from '../client/players';
-import { EgregoreError } from '../edge/errors';
+import { EgregoreError } from '../interop/errors';
 import type { TabExports } from './frame';
 
 type Input = Record<string, unknown>;

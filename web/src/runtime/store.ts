@@ -1,9 +1,9 @@
-import type { ByteView } from '../edge/bytes';
+import type { ByteView } from '../interop/bytes';
 
 /** The maximum size of one value, in bytes. */
 const VALUE_BYTES_MAX = 32 * 1024 * 1024;
 
-/** The player's part of edge/store.ts. */
+/** The player's part of interop/store.ts. */
 export interface PlayerStore {
   read(key: string): Promise<unknown>;
   write(key: string, value: unknown): Promise<boolean>;

@@ -1,5 +1,5 @@
 import type { Identity } from '../client/core';
-import { concat, viewOf } from '../edge/bytes';
+import { concat, viewOf } from '../interop/bytes';
 import type { ThinCore } from '../thin/core';
 import { HAS_CELLS, HAS_CLOCK, HAS_LAYOUT, MORE_MASKS } from '../thin/delta';
 import { SNAPSHOT_HEADER_BYTES } from '../thin/visible';

@@ -2,7 +2,7 @@ import type { CoreHost } from '../client/core';
 import { camelCase, type GameDescription, type TableDescription } from '../client/description';
 import { RowFormat, type Row } from '../client/rows';
 import { comparable, keyOf } from '../client/table';
-import { concat } from '../edge/bytes';
+import { concat } from '../interop/bytes';
 import { RefusalCode } from '../wire/egregore_generated';
 import { EXPANSION_MAX, HAS_LAYOUT, Reader, readRecord, Section, type Held } from './delta';
 

@@ -1,7 +1,7 @@
 import type { Core, CoreHost, Frame, Identity, LinkMetrics } from '../client/core';
 import { distance, type Point } from '../client/players';
-import { fromUtf8, toUtf8 } from '../edge/bytes';
-import { linkWithStrangers } from '../edge/consent';
+import { fromUtf8, toUtf8 } from '../interop/bytes';
+import { linkWithStrangers } from '../interop/consent';
 import { Kind, RefusalCode } from '../wire/egregore_generated';
 import * as wire from '../wire/messages';
 import { Bucket } from './bucket';

@@ -1,6 +1,6 @@
 // Decodes the deltas that docs/reference/server-protocol.md describes, as DeltaReader.cs does.
 import { storageOf } from '../client/values';
-import { concat, fromUtf8, viewOf } from '../edge/bytes';
+import { concat, fromUtf8, viewOf } from '../interop/bytes';
 
 /** What a section has before its rows. The table's number is above these bits. */
 export const [HAS_LAYOUT, HAS_CLOCK, HAS_CELLS] = [1, 2, 4];

@@ -1,6 +1,6 @@
 import type { Identity } from '../client/core';
 import { UNLINKED, type Point, type PlayerSample } from '../client/players';
-import { viewOf } from '../edge/bytes';
+import { viewOf } from '../interop/bytes';
 import { AvatarMarks } from '../wire/egregore_generated';
 import { Neighbours, OwnState, type Neighbour, type Read } from '../wire/messages';
 

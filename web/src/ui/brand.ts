@@ -1,5 +1,5 @@
 // Gives an engine's page the game's name, icon and colour, from its web app manifest (docs/guides/look.md).
-import { send } from '../edge/http';
+import { send } from '../interop/http';
 import { h } from './dom';
 
 /** Below this OKLCH lightness, a game is dark, and its pages are dark whatever the system prefers. */

@@ -1,4 +1,4 @@
-import { send, type SendOptions } from '../edge/http';
+import { send, type SendOptions } from '../interop/http';
 
 /** Some reports read a whole table or ledger. */
 const TIMEOUT_MS = 60_000;

@@ -1,4 +1,4 @@
-import { linkWithStrangers } from '../edge/consent';
+import { linkWithStrangers } from '../interop/consent';
 import { h } from './dom';
 
 export function linkSwitch(): HTMLLabelElement {

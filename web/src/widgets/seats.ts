@@ -1,6 +1,6 @@
 // /modules/seats.js: controls for several players on one device. public/modules/seats.d.ts documents them.
 import type { localPlayers as LocalPlayers } from '../../public/modules/seats';
-import { tabValue } from '../edge/store';
+import { tabValue } from '../interop/store';
 
 const AXIS_MAX = 127;
 const GAMEPAD_DRIFT = 0.25;

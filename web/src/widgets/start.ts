@@ -1,9 +1,9 @@
 import type { HostKind } from '../../npm/api';
 import type { StartChoice, StartRoom, StartScreenOptions } from '../../public/modules/ui';
 import { resumed } from '../client/resume';
-import { messageOf } from '../edge/errors';
-import { importScript } from '../edge/http';
-import { rememberedName, tabValue } from '../edge/store';
+import { messageOf } from '../interop/errors';
+import { importScript } from '../interop/http';
+import { rememberedName, tabValue } from '../interop/store';
 import { button, h } from '../ui/dom';
 import { linkSwitch } from '../ui/strangers';
 

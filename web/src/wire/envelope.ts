@@ -1,6 +1,6 @@
 // The envelope of docs/reference/wire.md, as EnvelopeCodec.cs has it. Pages send none of its optional fields.
 import { peer } from '../client/values';
-import { viewOf } from '../edge/bytes';
+import { viewOf } from '../interop/bytes';
 import type { Kind } from './egregore_generated';
 
 const HEADER_BYTES = 8;

@@ -1,5 +1,5 @@
 // The server reads Tiled's formats (src/Egregore.Tiled). This file uploads a map, and fits the result to a palette.
-import { send } from '@web/src/edge/http';
+import { send } from '@web/src/interop/http';
 import { FLIP_BITS, type Drawing, type Layer, type Tile } from '@web/src/maps/drawing';
 import { paletteOf, type Grid } from '../editor/grid';
 import { all, type Form } from '../fields';

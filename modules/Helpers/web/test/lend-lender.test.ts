@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { toHex } from '@web/src/edge/bytes';
+import { toHex } from '@web/src/interop/bytes';
 import { Lender } from '../lender';
 import { Link } from '../link';
 import { RunnerPool, type FromRunner, type RunnerPort, type ToRunner } from '../pool';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Refused } from '@web/src/edge/session';
+import { Refused } from '@web/src/interop/session';
 import { Link, type SocketPort } from '../link';
 import { HelperHello, HelperWelcome, Kind, Ping, Pong, Refusal, WorkPark, readMessage, writeEnvelope } from '../wire';
 import { bytes, settle, WELCOME } from './lend-support';

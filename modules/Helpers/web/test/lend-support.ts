@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { vi } from 'vitest';
-import { toHex } from '@web/src/edge/bytes';
+import { toHex } from '@web/src/interop/bytes';
 import type { HelperWelcome } from '../wire';
 
 export const PROBE = readFileSync(new URL('golden/probe.wasm', import.meta.url));

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { toHex } from '@web/src/edge/bytes';
+import { toHex } from '@web/src/interop/bytes';
 import { RowFormat } from '@web/src/client/rows';
 import {
   HelperHello,

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { toHex } from '@web/src/edge/bytes';
-import { cryptoVerify } from '@web/src/edge/crypto';
+import { toHex } from '@web/src/interop/bytes';
+import { cryptoVerify } from '@web/src/interop/crypto';
 import { runKernel } from '../abi';
 import { kernelProblem } from '../problem';
 import { IdleDetection } from '../idle';

@@ -1,6 +1,6 @@
 // Who follows whom. hosted-matches.ts plays whole matches with the real server and client.
 import { describe, expect, it, vi } from 'vitest';
-import { concat, fromUtf8, toUtf8 } from '@web/src/edge/bytes';
+import { concat, fromUtf8, toUtf8 } from '@web/src/interop/bytes';
 import { Copy } from '../copy';
 import { Changes, FrameType, Status } from '../friends_generated';
 import { SOLO_FILE } from '../hosting';

@@ -1,6 +1,6 @@
 // @vitest-environment happy-dom
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { Device } from '@web/src/edge/device';
+import type { Device } from '@web/src/interop/device';
 import { createSection } from '../wallet';
 
 const ask = vi.hoisted(() => vi.fn());
