@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Egregore.Client;
 using Egregore.Client.Core;
+using Egregore.Client.Internal;
 
 namespace Egregore.Interop;
 

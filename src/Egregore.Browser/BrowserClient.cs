@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Egregore.Browser.Format;
 using Egregore.Browser.Interop;
 using Egregore.Client.Core;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Rollback;

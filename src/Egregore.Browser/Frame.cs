@@ -2,6 +2,7 @@ using System.Reflection;
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Loader;
 using Egregore.Client.Core;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.World;
 

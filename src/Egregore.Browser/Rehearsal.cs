@@ -1,3 +1,4 @@
+using Egregore.Internal;
 using Egregore.World;
 
 namespace Egregore.Browser;

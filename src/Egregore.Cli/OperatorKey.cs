@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Egregore.Server.Access;
+using Egregore.Server.Internal;
 using Egregore.Server.Sqlite;
 
 namespace Egregore.Cli;

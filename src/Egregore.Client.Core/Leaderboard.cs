@@ -1,6 +1,7 @@
+using Egregore.Client.Core;
 using Egregore.Protocol;
 
-namespace Egregore.Client.Core;
+namespace Egregore.Client;
 
 /// <summary>One line of a <see cref="Leaderboard"/>.</summary>
 /// <param name="Rank">From 1. Equal scores share a rank.</param>

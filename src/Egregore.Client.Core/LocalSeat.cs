@@ -1,10 +1,11 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using Egregore.Client.Core;
 using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Replication;
 
-namespace Egregore.Client.Core;
+namespace Egregore.Client;
 
 /// <summary>A further player on a client's device. It shares that client's connection, rows and events.</summary>
 /// <remarks>Use it on its client's thread. To call a reducer as this player, pass the seat with the call.</remarks>

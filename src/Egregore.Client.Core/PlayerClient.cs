@@ -1,9 +1,11 @@
 using System.Runtime.InteropServices;
+using Egregore.Client.Core;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.Client.Core;
+namespace Egregore.Client;
 
 /// <summary>
 /// What a player can do from C#. <c>GameClient</c> adds sockets and real time, and <c>TestPlayer</c> virtual ones.

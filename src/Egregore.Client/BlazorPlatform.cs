@@ -2,6 +2,7 @@ using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 using Egregore.Browser.Interop;
 using Egregore.Client.Core;
+using Egregore.Client.Internal;
 using Egregore.Protocol;
 
 namespace Egregore.Client;

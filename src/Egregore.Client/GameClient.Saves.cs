@@ -1,3 +1,5 @@
+using Egregore.Client.Internal;
+
 namespace Egregore.Client;
 
 // Save slots and files.

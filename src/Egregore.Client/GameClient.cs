@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Egregore.Client.Core;
+using Egregore.Client.Internal;
 using Egregore.Protocol;
 using Egregore.WebRtc;
 

@@ -1,4 +1,5 @@
 using Egregore.Client.Core;
+using Egregore.Client.Internal;
 using Egregore.Protocol;
 
 namespace Egregore.Client;

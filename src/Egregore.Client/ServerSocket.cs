@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.WebSockets;
 using Egregore.Client.Core;
+using Egregore.Client.Internal;
 using Egregore.Protocol;
 
 namespace Egregore.Client;

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Text;
+using Egregore.Internal;
 using Egregore.World;
 using Egregore.World.Rollback;
 

@@ -1,5 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using Egregore.Protocol;
+using Egregore.Server.Core;
 using Egregore.Server.Core.Effects;
 using Egregore.Server.Core.Matchmaking;
 using Egregore.Server.Core.Replication;
@@ -7,7 +8,7 @@ using Egregore.Server.Core.Shared;
 using Egregore.Server.Core.Zones;
 using static Egregore.Server.Core.OptionBounds;
 
-namespace Egregore.Server.Core;
+namespace Egregore.Server;
 
 /// <summary>The options of a world that do not depend on its host.</summary>
 public record AuthorityOptions : IValidatableObject

@@ -1,3 +1,4 @@
+using Egregore.Client;
 using Egregore.Client.Core;
 
 namespace Egregore.Testing;

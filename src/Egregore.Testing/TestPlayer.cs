@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Egregore.Client;
 using Egregore.Client.Core;
 using Egregore.Protocol;
 

@@ -122,7 +122,10 @@ internal sealed class OptionsReference(IEnumerable<ServerModule> modules)
         if (!_comments.TryGetValue(type.Assembly, out var members))
         {
             _comments[type.Assembly] = members = XDocument
-                .Load(Path.ChangeExtension(type.Assembly.Location, ".xml"), LoadOptions.PreserveWhitespace)
+                .Load(
+                    Path.ChangeExtension(type.Assembly.Location, ".xml"),
+                    System.Xml.Linq.LoadOptions.PreserveWhitespace
+                )
                 .Descendants("member")
                 .ToLookup(member => member.Attribute("name")!.Value);
         }

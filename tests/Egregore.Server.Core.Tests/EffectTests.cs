@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using Egregore.Internal;
 using Egregore.Server.Core.Effects;
 using Egregore.Testing;
 using Egregore.World;

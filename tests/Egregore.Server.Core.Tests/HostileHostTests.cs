@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.Server.Core.Tests.Movement;
 using Egregore.Server.Core.Tests.Rollback;

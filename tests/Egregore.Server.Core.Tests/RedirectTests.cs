@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Numerics;
 using System.Reflection;
 using System.Reflection.Emit;
-using Egregore.Substitutes;
+using Egregore.Internal.Substitutes;
 
 namespace Egregore.Server.Core.Tests;
 

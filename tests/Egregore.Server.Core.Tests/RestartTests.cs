@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Globalization;
 using System.Reflection;
+using Egregore.Internal;
 using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
 using Egregore.World;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Egregore.Internal;
 using Egregore.Testing;
 using Egregore.World;
 using Egregore.World.Journal;

@@ -1,4 +1,5 @@
 using Egregore.Games;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.Server.Core.Sessions;
 using Egregore.Server.Core.Tests.Support;

@@ -1,4 +1,5 @@
 using System.Text;
+using Egregore.Internal;
 using Egregore.Markets;
 using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;

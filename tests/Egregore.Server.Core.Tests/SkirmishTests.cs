@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.Testing;
 using Egregore.World;

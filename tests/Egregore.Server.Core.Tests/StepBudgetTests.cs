@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Egregore.Internal;
 using Egregore.Modules;
 using Egregore.Protocol;
 using Egregore.Server.Core.Tests.Support;

@@ -1,3 +1,4 @@
+using Egregore.Server;
 using Egregore.Server.Core;
 using Egregore.Server.Core.Zones;
 using Egregore.Testing;

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Egregore.Accounts.Server.Api;
 using Egregore.Server;
 using Egregore.Server.Access;
+using Egregore.Server.Internal;
 
 namespace Egregore.Accounts.Server;
 

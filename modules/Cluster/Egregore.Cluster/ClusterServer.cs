@@ -1,5 +1,6 @@
 using Egregore.Cluster.Storage;
 using Egregore.Server;
+using Egregore.Server.Internal;
 using Egregore.World.Journal;
 using Microsoft.Extensions.DependencyInjection;
 

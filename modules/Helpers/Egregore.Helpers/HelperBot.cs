@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Threading.Channels;
 using Egregore.Client;
+using Egregore.Client.Internal;
 using Egregore.Helpers.Lend;
 using Egregore.Kernels.Work;
 using Egregore.Protocol;

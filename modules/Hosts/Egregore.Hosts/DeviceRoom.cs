@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
 using Egregore.Effects;
 using Egregore.Protocol;
+using Egregore.Server;
 using Egregore.Server.Core;
 using Egregore.Server.Core.Effects;
 using Egregore.Server.Core.Faults;

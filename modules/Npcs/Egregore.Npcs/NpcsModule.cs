@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Egregore.Internal;
 using Egregore.Modules;
 using Egregore.Protocol;
 using Egregore.World;

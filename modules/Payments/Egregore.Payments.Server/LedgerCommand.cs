@@ -5,6 +5,7 @@ using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Storage;
 using Egregore.Server;
 using Egregore.Server.Access;
+using Egregore.Server.Internal;
 
 namespace Egregore.Payments.Server;
 

@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Text.RegularExpressions;
+using Egregore.Physics.Internal;
 
 namespace Egregore.Physics.Compiler;
 
@@ -33,7 +34,7 @@ internal sealed class LevelCompiler(string output, bool bakes, TextWriter log)
                     /// <summary>The level {{name}}.</summary>
                     public static _.Level {{name}} => {{name}}_.Level;
                     static class {{name}}_ {
-                        public static readonly _.Level Level = _.LevelFile.Load(typeof(Levels), "{{name}}"); }
+                        public static readonly _.Level Level = _.Internal.LevelFile.Load(typeof(Levels), "{{name}}"); }
                     """;
                 GltfFile.Require(members.TryAdd(name, member), $"Another level has the name {name}. Rename one.");
                 var (file, target) = (new GltfFile(path, inputs), Path.Combine(resources, name));

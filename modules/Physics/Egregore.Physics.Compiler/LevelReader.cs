@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Egregore.Physics.Internal;
 using static Egregore.Physics.Compiler.GltfFile;
 
 namespace Egregore.Physics.Compiler;

@@ -1,4 +1,5 @@
 using System.Numerics;
+using Egregore.Physics.Internal;
 using Egregore.Physics.Journal;
 
 namespace Egregore.Physics.Server;

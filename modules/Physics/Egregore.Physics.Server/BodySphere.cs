@@ -1,3 +1,5 @@
+using Egregore.Physics.Internal;
+
 namespace Egregore.Physics.Server;
 
 /// <summary>A sphere around all that a body may reach in a frame, in 1/4096 unit.</summary>

@@ -1,3 +1,5 @@
+using Egregore.Physics.Internal;
+
 namespace Egregore.Physics.Server;
 
 /// <summary>

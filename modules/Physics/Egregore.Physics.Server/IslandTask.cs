@@ -1,3 +1,5 @@
+using Egregore.Physics.Internal;
+
 namespace Egregore.Physics.Server;
 
 /// <summary>Runs a cascade's tasks, and returns their results through <see cref="Cascade.Complete"/>.</summary>

@@ -1,3 +1,4 @@
+using Egregore.Physics.Internal;
 using Egregore.Physics.Journal;
 using Egregore.World;
 

@@ -1,4 +1,6 @@
 using System.Numerics;
+using Egregore.Internal;
+using Egregore.Physics.Internal;
 using Egregore.World;
 
 namespace Egregore.Physics.Server;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Egregore.Kernels.Work;
 using Egregore.Modules;
+using Egregore.Physics.Internal;
 using Egregore.Tasks;
 using Egregore.Tasks.Work;
 

@@ -1,6 +1,7 @@
 using Egregore.Kernels;
 using Egregore.Kernels.Physics;
 using Egregore.Kernels.Work;
+using Egregore.Physics.Internal;
 
 namespace Egregore.Physics.Server;
 

@@ -1,3 +1,4 @@
+using Egregore.Physics.Internal;
 using Egregore.World;
 
 namespace Egregore.Physics.Server;

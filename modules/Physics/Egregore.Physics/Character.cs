@@ -1,5 +1,7 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
+using Egregore.Internal;
+using Egregore.Physics.Internal;
 using Egregore.World;
 
 namespace Egregore.Physics;

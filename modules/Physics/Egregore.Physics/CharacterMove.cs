@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
+using Egregore.Physics.Internal;
 using Egregore.World;
 
 namespace Egregore.Physics;

@@ -1,4 +1,6 @@
 using System.Runtime.InteropServices;
+using Egregore.Internal;
+using Egregore.Physics.Internal;
 
 namespace Egregore.Physics;
 

@@ -1,3 +1,6 @@
+using Egregore.Internal;
+using Egregore.Physics.Internal;
+
 namespace Egregore.Physics;
 
 /// <summary>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using Egregore.Modules;
+using Egregore.Physics.Internal;
 using Egregore.World;
 
 namespace Egregore.Physics;

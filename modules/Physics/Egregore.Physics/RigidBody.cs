@@ -1,5 +1,6 @@
 using System.Numerics;
 using Egregore.Modules;
+using Egregore.Physics.Internal;
 
 namespace Egregore.Physics;
 

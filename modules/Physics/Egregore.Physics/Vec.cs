@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using Egregore.Physics.Internal;
 using static System.Runtime.CompilerServices.MethodImplOptions;
 
 namespace Egregore.Physics;
@@ -64,7 +65,7 @@ internal readonly struct Vec(double x, double y, double z)
     public Position ToPosition() => Position.At(X, Y, Z);
 
     [MethodImpl(AggressiveInlining)]
-    public Vector3 ToFloats() => Substitutes.Vectors.Create((float)X, (float)Y, (float)Z);
+    public Vector3 ToFloats() => Egregore.Internal.Substitutes.Vectors.Create((float)X, (float)Y, (float)Z);
 }
 
 /// <summary>An axis-aligned bounding box, in units.</summary>

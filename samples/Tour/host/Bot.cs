@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Egregore.Client;
 using Egregore.Client.Core;
+using Egregore.Client.Internal;
 using Egregore.Protocol;
 using Egregore.WebRtc;
 using Egregore.World;

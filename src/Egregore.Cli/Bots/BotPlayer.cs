@@ -1,5 +1,6 @@
 using Egregore.Client;
 using Egregore.Client.Core;
+using Egregore.Client.Internal;
 using Egregore.Modules;
 using Egregore.Protocol;
 using Egregore.World;

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using Egregore.Client;
+using Egregore.Client.Internal;
+using Egregore.Internal;
 using Egregore.Modules;
 using Egregore.Protocol;
 using Egregore.WebRtc;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Reflection;
+using Egregore.Internal;
 using Egregore.Server;
 using Egregore.Server.Pages;
 using Egregore.World;

@@ -4,6 +4,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Egregore.Server;
 using Egregore.Server.Access;
+using Egregore.Server.Internal;
 
 namespace Egregore.Cli.Commands;
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Egregore.Internal;
 using Egregore.Server;
 using Egregore.Server.Pages;
 using Egregore.World;

@@ -6,6 +6,7 @@ using System.Text.Json;
 using System.Text.Unicode;
 using Egregore.Server;
 using Egregore.Server.Access;
+using Egregore.Server.Internal;
 
 namespace Egregore.Cli.Commands;
 

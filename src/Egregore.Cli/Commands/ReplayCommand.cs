@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Egregore.Client.Core;
+using Egregore.Internal;
 using Egregore.Server;
 using Egregore.Server.Sqlite;
 using Egregore.World;

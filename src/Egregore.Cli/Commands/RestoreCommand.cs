@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Egregore.Server;
+using Egregore.Server.Internal;
 
 namespace Egregore.Cli.Commands;
 

@@ -1,4 +1,5 @@
 using System.Runtime.Loader;
+using Egregore.Internal;
 using Egregore.World;
 
 namespace Egregore.Cli.Export;

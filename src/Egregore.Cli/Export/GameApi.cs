@@ -1,3 +1,4 @@
+using Egregore.Internal;
 using Egregore.Server.Pages;
 using Egregore.World;
 

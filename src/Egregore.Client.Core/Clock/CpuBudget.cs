@@ -1,6 +1,7 @@
+using Egregore.Client.Core;
 using Egregore.Protocol;
 
-namespace Egregore.Client.Core;
+namespace Egregore.Client;
 
 /// <summary>Decides how much a client predicts, from the time that the engine takes on its device.</summary>
 /// <remarks>

@@ -1,3 +1,5 @@
+using Egregore.Internal;
+
 namespace Egregore.Client.Core;
 
 /// <summary>The inputs that a seat has sent, for as long as an honest server may still run them.</summary>

@@ -4,7 +4,7 @@ using Egregore.Client.Core;
 using Egregore.Protocol;
 using Egregore.WebRtc;
 
-namespace Egregore.Client;
+namespace Egregore.Client.Internal;
 
 /// <summary>
 /// The direct links of a native client: one WebRTC peer connection for each neighbour. Each has the same two negotiated

@@ -2,7 +2,7 @@ using Egregore.Client.Core;
 using Egregore.Protocol;
 using Egregore.WebRtc;
 
-namespace Egregore.Client;
+namespace Egregore.Client.Internal;
 
 /// <summary>
 /// Performs the I/O of a native client core: one WebSocket to the server, direct links over WebRTC, and signing.

@@ -7,7 +7,7 @@ using System.Text.Json.Serialization.Metadata;
 using Egregore.Protocol;
 using RoomSource = Egregore.Client.RoomChoice.RoomSource;
 
-namespace Egregore.Client;
+namespace Egregore.Client.Internal;
 
 /// <summary>
 /// The HTTP part of joining a world: the client signs a challenge and receives a ticket. See

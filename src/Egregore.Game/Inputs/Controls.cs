@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
+using Egregore.Internal;
 using Egregore.Modules;
 using Egregore.World;
 

@@ -25,7 +25,7 @@ public readonly record struct Stick([field: Analog(AnalogKind.Stick)] sbyte X, s
         get
         {
             var full = Math.Max(MathF.Sqrt((X * X) + (Y * Y)), sbyte.MaxValue);
-            return Substitutes.Vectors.Create(X / full, Y / full);
+            return Egregore.Internal.Substitutes.Vectors.Create(X / full, Y / full);
         }
     }
 

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using Egregore.World;
 
-namespace Egregore;
+namespace Egregore.Internal;
 
 /// <summary>Connects <see cref="Game"/> to <see cref="WorldDefinition"/>, whose assembly does not know games.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using Egregore.World;
 
-namespace Egregore;
+namespace Egregore.Internal;
 
 /// <summary>
 /// A motion that shares its walls and its players' shapes with a module that has <see cref="IObstacles"/>. Its step

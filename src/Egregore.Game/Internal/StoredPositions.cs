@@ -2,7 +2,7 @@ using System.ComponentModel;
 using Egregore.Protocol;
 using Egregore.World;
 
-namespace Egregore;
+namespace Egregore.Internal;
 
 /// <summary>Persists each player's last position, so that a returning player starts there.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

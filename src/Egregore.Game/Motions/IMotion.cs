@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Reflection;
+using Egregore.Internal;
 using Egregore.Modules;
 using Egregore.Protocol;
 using Egregore.World;
@@ -88,61 +89,4 @@ public interface IMotion : IMotionRules
     /// <param name="state">Holds the later state, and receives the state to draw.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     void Interpolate(ReadOnlySpan<byte> previous, double fraction, Span<byte> state) { }
-}
-
-/// <summary>The surfaces of a 3D world on which a player can walk. It is immutable, and safe on any thread.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface INavMesh
-{
-    /// <summary>The radius of a player, in units. Its edges keep this distance from walls and drops.</summary>
-    double Radius { get; }
-
-    /// <summary>Its nearest point, preferably a lower one. It may be null if none is within a unit sideways.</summary>
-    Position? Nearest(Position at);
-
-    /// <summary>Finds the path to the reachable point that is nearest to a target.</summary>
-    /// <param name="from">The start.</param>
-    /// <param name="target">The target.</param>
-    /// <param name="corners">Receives the corners after the start, of which the last is that point.</param>
-    /// <returns>The cost of the search, in visited polygons.</returns>
-    int FindPath(Position from, Position target, List<Position> corners);
-}
-
-/// <summary>A number in a motion's state or input.</summary>
-/// <param name="Name">The field's name in the game's struct, or its path, such as <c>Move.X</c>.</param>
-/// <param name="Type">The FlatBuffers type of a number, such as ubyte or float.</param>
-/// <param name="Offset">The field's offset in bytes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MotionField(string Name, string Type, int Offset)
-{
-    /// <summary>Whether it is an enum of flags, each of which is a button of its own.</summary>
-    public bool IsFlags { get; init; }
-
-    /// <summary>How clients quantize it, in an input.</summary>
-    public AnalogKind Analog { get; init; }
-
-    /// <summary>Whether the game's struct has a <c>bool</c> for this ubyte.</summary>
-    internal bool IsBool => Source?.FieldType == typeof(bool);
-
-    /// <summary>Its type, if that is an enum without flags.</summary>
-    internal Type? Choice => !IsFlags && Source?.FieldType is { IsEnum: true } type ? type : null;
-
-    /// <summary>Null if the motion lists its fields by hand.</summary>
-    internal FieldInfo? Source { get; init; }
-
-    /// <summary>The name for exports and stored layouts, such as <c>MoveX</c>.</summary>
-    internal string FlatName => string.Concat(Name.Split('.'));
-
-    internal bool IsFloat => Type is "float" or "double";
-
-    internal bool IsSigned => Type[0] != 'u';
-
-    internal int SizeBytes =>
-        Type switch
-        {
-            "byte" or "ubyte" => 1,
-            "short" or "ushort" => 2,
-            "int" or "uint" or "float" => 4,
-            _ => 8,
-        };
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.InteropServices;
+using Egregore.Internal;
 using Egregore.Modules;
 
 namespace Egregore;

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Egregore.Internal;
 using Egregore.Modules;
 using Egregore.Protocol;
 using Egregore.World;

@@ -5,10 +5,10 @@ internal static class SubstituteKey
 {
     public static readonly string[] Classes =
     [
-        "Egregore.Substitutes.Numbers",
-        "Egregore.Substitutes.Rotations",
-        "Egregore.Substitutes.Strings",
-        "Egregore.Substitutes.Vectors",
+        "Egregore.Internal.Substitutes.Numbers",
+        "Egregore.Internal.Substitutes.Rotations",
+        "Egregore.Internal.Substitutes.Strings",
+        "Egregore.Internal.Substitutes.Vectors",
     ];
 
     /// <summary>Whether the methods of a type can have substitutes.</summary>

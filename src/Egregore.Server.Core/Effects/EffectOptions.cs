@@ -1,6 +1,8 @@
 using System.ComponentModel.DataAnnotations;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Effects;
 
-namespace Egregore.Server.Core.Effects;
+namespace Egregore.Server;
 
 /// <summary>The limits for a game's effects, for each world, room and zone.</summary>
 public sealed record EffectOptions

@@ -1,6 +1,8 @@
 using System.ComponentModel.DataAnnotations;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Matchmaking;
 
-namespace Egregore.Server.Core.Matchmaking;
+namespace Egregore.Server;
 
 /// <summary>The limits for matchmaking. Its rules come from the game's <c>OnMatch</c>.</summary>
 public sealed record MatchmakingOptions

@@ -1,6 +1,8 @@
 using System.ComponentModel.DataAnnotations;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Replication;
 
-namespace Egregore.Server.Core.Replication;
+namespace Egregore.Server;
 
 /// <summary>Interest management: which other players a client receives, how often, and within what bandwidth.</summary>
 public sealed record InterestOptions

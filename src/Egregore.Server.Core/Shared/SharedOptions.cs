@@ -1,6 +1,8 @@
 using System.ComponentModel.DataAnnotations;
+using Egregore.Server.Core;
+using Egregore.Server.Core.Shared;
 
-namespace Egregore.Server.Core.Shared;
+namespace Egregore.Server;
 
 /// <summary>The limits for account-scoped and game-scoped tables, and of leaderboards.</summary>
 public sealed record SharedOptions

@@ -1,3 +1,4 @@
+using Egregore.Internal;
 using Egregore.Server.Core.Shared;
 using Egregore.Server.Sqlite;
 using Egregore.World;

@@ -1,4 +1,4 @@
-namespace Egregore.Server;
+namespace Egregore.Server.Internal;
 
 /// <summary>
 /// Lets a <see cref="ServerModule"/> start the server of <c>egregore serve</c> in its own way, as a cluster's node

@@ -1,6 +1,7 @@
 using System.CommandLine;
+using Egregore.Server.Access;
 
-namespace Egregore.Server.Access;
+namespace Egregore.Server.Internal;
 
 /// <summary>The options with which a command reaches a running server: its address, and an API key.</summary>
 public sealed class RunningServer

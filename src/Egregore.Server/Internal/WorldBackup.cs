@@ -3,7 +3,7 @@ using Egregore.Server.Rooms;
 using Egregore.Server.Sqlite;
 using Egregore.World.Journal;
 
-namespace Egregore.Server;
+namespace Egregore.Server.Internal;
 
 /// <summary>
 /// Backs up a data folder, including its rooms, shared tables, helper credits and keys. Protect a backup like the

@@ -113,7 +113,7 @@ internal sealed class BrowserAssembly
             .GetTypeReferences()
             .Any(type =>
                 IsOfEngine(new(type.Scope.Name))
-                && type.Namespace != "Egregore.Substitutes"
+                && type.Namespace != "Egregore.Internal.Substitutes"
                 && type.Name is not (nameof(World.StepCounter) or nameof(DeterministicMath))
             );
     }

@@ -1,3 +1,5 @@
+using Egregore.Internal;
+
 namespace Egregore.Server.Pages;
 
 /// <summary>A field of a motion's state or input as a page has it: a value, or an object of parts.</summary>

@@ -1,4 +1,5 @@
 using System.Text;
+using Egregore.Internal;
 using Egregore.World;
 
 namespace Egregore.Server.Pages;

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
+using Egregore.Internal;
 using Egregore.Server.Core;
 using Egregore.Server.Core.Faults;
 using Egregore.Server.Core.Loop;

@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using Egregore.Client;
+using Egregore.Client.Internal;
 using Egregore.Games;
 using Egregore.Server.Nodes;
 using Egregore.Tools.Bench.Nodes;

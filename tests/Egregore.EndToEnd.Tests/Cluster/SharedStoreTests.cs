@@ -1,4 +1,6 @@
 using Egregore.Cluster.Storage;
+using Egregore.Internal;
+using Egregore.Server;
 using Egregore.Server.Core;
 using Egregore.Server.Core.Shared;
 using Egregore.Server.Hosting;

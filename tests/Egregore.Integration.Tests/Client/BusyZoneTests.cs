@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using Egregore.Server;
 using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Core.Tests.Support;
 using Egregore.Server.Core.Zones;

@@ -1,5 +1,6 @@
 using System.Net;
 using Egregore.Client.Core;
+using Egregore.Client.Internal;
 using Egregore.Protocol;
 using Egregore.World;
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text;
+using Egregore.Client.Internal;
 using Egregore.Protocol;
 
 namespace Egregore.Client.Tests;

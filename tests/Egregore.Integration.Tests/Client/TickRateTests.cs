@@ -1,3 +1,5 @@
+using Egregore.Client.Internal;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.World;
 

@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
+using Egregore.Internal;
 using Egregore.Server.Access;
 using Egregore.Server.Rooms;
 using Egregore.Server.Sqlite;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.Server.Pages;
 using Egregore.Server.Tests.Support;

@@ -5,6 +5,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
 using System.Text;
 using System.Text.Json;
+using Egregore.Internal;
 using Egregore.Server.Tests.Support;
 using Egregore.World;
 

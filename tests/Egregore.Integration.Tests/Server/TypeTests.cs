@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Egregore.Games;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.Server.Api;
 using Egregore.Server.Pages;

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Egregore.Markets;
 using Egregore.Protocol;
+using Egregore.Server.Internal;
 using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
 using Egregore.Tests;

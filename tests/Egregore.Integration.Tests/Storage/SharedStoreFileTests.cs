@@ -1,4 +1,5 @@
 using Egregore.Server.Core.Shared;
+using Egregore.Server.Internal;
 using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
 using Egregore.Tests;

@@ -1,3 +1,4 @@
+using Egregore.Internal;
 using Egregore.Testing;
 using Egregore.World;
 

@@ -15,6 +15,7 @@ using Egregore.Payments.Tests.Support;
 using Egregore.Protocol;
 using Egregore.Server;
 using Egregore.Server.Hosting;
+using Egregore.Server.Internal;
 using Egregore.Server.Seams;
 using Egregore.Server.Tests.Support;
 using Egregore.Tools.Bench.Nodes;

@@ -1,4 +1,5 @@
 using System.Numerics;
+using Egregore.Physics.Internal;
 
 namespace Egregore.Physics.Tests;
 

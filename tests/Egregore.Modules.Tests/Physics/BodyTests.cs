@@ -1,3 +1,4 @@
+using Egregore.Physics.Internal;
 using Egregore.Tasks;
 using Egregore.Testing;
 using static Egregore.Physics.Tests.Yard;

@@ -1,6 +1,7 @@
 using System.Numerics;
 using Egregore.Kernels;
 using Egregore.Kernels.Physics;
+using Egregore.Physics.Internal;
 using Egregore.Sandbox;
 
 namespace Egregore.Physics.Tests;

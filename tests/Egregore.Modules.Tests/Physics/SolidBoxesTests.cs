@@ -1,3 +1,4 @@
+using Egregore.Physics.Internal;
 using Xunit;
 
 namespace Egregore.Physics.Tests;

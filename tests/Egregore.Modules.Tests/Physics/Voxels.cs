@@ -1,3 +1,5 @@
+using Egregore.Physics.Internal;
+
 namespace Egregore.Physics.Tests;
 
 /// <summary>A block of voxels, made once.</summary>

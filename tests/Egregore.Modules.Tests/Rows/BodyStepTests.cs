@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Egregore.Internal;
 using Egregore.Physics;
 using Egregore.Testing;
 

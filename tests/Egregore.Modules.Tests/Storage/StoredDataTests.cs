@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using Egregore.Accounts.Server;
 using Egregore.Client;
+using Egregore.Internal;
 using Egregore.Npcs;
 using Egregore.Payments;
 using Egregore.Payments.Tests.Support;

@@ -1,5 +1,6 @@
 using Egregore.Games;
 using Egregore.Protocol;
+using Egregore.Server;
 using Egregore.Server.Core;
 using Egregore.Server.Core.Sessions;
 using Egregore.Testing;

@@ -1,4 +1,5 @@
 using Egregore;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.Server.Core.Loop;
 using Egregore.Testing;

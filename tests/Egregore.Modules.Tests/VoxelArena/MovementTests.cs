@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Egregore;
+using Egregore.Internal;
 using Egregore.Voxels;
 using Egregore.World;
 using Egregore.World.Replication;

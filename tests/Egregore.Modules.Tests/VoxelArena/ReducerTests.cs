@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Egregore;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.Voxels;
 using Egregore.World;

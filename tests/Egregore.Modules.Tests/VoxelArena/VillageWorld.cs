@@ -1,4 +1,5 @@
 using Egregore;
+using Egregore.Internal;
 using Egregore.Npcs;
 using Egregore.Testing;
 using Egregore.Voxels;

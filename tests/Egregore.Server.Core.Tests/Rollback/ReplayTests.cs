@@ -1,4 +1,5 @@
 using Egregore.Client.Core;
+using Egregore.Internal;
 using Egregore.Testing;
 using Egregore.World;
 using Egregore.World.Rollback;

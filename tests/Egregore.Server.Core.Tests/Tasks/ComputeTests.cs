@@ -1,5 +1,6 @@
 using System.ComponentModel.Design;
 using Egregore.Effects;
+using Egregore.Internal;
 using Egregore.Tasks;
 using Egregore.Tasks.Work;
 using Egregore.Testing;

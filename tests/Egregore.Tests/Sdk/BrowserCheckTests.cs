@@ -1,4 +1,5 @@
 using System.Runtime.Loader;
+using Egregore.Internal;
 using Egregore.Server.Pages;
 using Microsoft.CodeAnalysis;
 

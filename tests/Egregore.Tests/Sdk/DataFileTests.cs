@@ -1,4 +1,5 @@
 using System.Globalization;
+using Egregore.Internal;
 using Egregore.World;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Text;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.World;
 using static Egregore.Tests.Everything;

@@ -1,7 +1,7 @@
 using System.Numerics;
 using System.Reflection;
 using Egregore.Games;
-using Egregore.Substitutes;
+using Egregore.Internal.Substitutes;
 using Xunit.Abstractions;
 
 namespace Egregore.Tests;

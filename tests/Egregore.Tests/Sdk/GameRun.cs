@@ -1,3 +1,4 @@
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Journal;

@@ -1,4 +1,5 @@
 using System.Runtime.Loader;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.Server.Sqlite;
 using Egregore.World;

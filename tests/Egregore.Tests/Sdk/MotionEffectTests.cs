@@ -1,3 +1,4 @@
+using Egregore.Internal;
 using Egregore.Server.Sqlite;
 using Egregore.World;
 using Egregore.World.Journal;

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Egregore.Internal;
 using Egregore.World;
 using Egregore.World.Journal;
 using Microsoft.CodeAnalysis;

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
 using System.Text;
 using Egregore.Generator;
+using Egregore.Internal;
 using Egregore.Server.Pages;
 using Egregore.Testing;
 using Egregore.World;

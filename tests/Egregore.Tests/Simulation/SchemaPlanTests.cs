@@ -1,3 +1,4 @@
+using Egregore.Internal;
 using Egregore.World.Journal;
 using Egregore.World.Tests.One;
 

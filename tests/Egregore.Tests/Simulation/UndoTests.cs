@@ -1,3 +1,4 @@
+using Egregore.Internal;
 using Egregore.Protocol;
 
 namespace Egregore.World.Tests;

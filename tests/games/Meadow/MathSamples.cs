@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Numerics;
-using Egregore.Substitutes;
+using Egregore.Internal.Substitutes;
 
 namespace Egregore.Games;
 

@@ -27,7 +27,7 @@ internal sealed class LimitChecker(Machine machine, RunLog log)
     /// <summary>The keys of the address that is metered.</summary>
     public HashSet<PeerId> Attackers { get; } = [];
 
-    private Egregore.Server.Core.AuthorityOptions Options => machine.World.Options.Server;
+    private Egregore.Server.AuthorityOptions Options => machine.World.Options.Server;
 
     public void OnWelcome(Device device) => _welcomedInStart[device] = machine.Starts;
 

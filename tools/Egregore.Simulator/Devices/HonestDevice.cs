@@ -22,7 +22,7 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
     public int Release { get; private set; }
 
     /// <summary>Null unless its newest client watches one.</summary>
-    public Client.Core.Leaderboard? Leaderboard { get; private set; }
+    public Egregore.Client.Leaderboard? Leaderboard { get; private set; }
 
     public override bool IsIn => Player is { Client.HasEnded: false, Refusal: null };
 
@@ -226,16 +226,16 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
     protected override void Send(ReducerCall call, Ledger.Entry entry, DeterministicRandom random) =>
         Send(call, entry, AnySeat(random));
 
-    private void Send(ReducerCall call, Ledger.Entry entry, Client.Core.LocalSeat? seat)
+    private void Send(ReducerCall call, Ledger.Entry entry, Egregore.Client.LocalSeat? seat)
     {
         _calls[Client.ClientCore.Call(call, Client.Client.NowMs, seat)] = entry;
         Client.Client.Flush();
     }
 
-    private Client.Core.LocalSeat? AnySeat(DeterministicRandom random) =>
+    private Egregore.Client.LocalSeat? AnySeat(DeterministicRandom random) =>
         Client.ClientCore.Seats.Joined is { Count: > 0 } seats && random.Chance(1, 2) ? random.Pick(seats) : null;
 
-    private void Hold(Client.Core.LocalSeat? seat, int x, int y)
+    private void Hold(Egregore.Client.LocalSeat? seat, int x, int y)
     {
         var destination = Position.At(Client.Position.X + (x / 4.0), Client.Position.Y + (y / 4.0));
         var input = features.Has(Features.ClickToMove)

@@ -1,5 +1,6 @@
 using Egregore.Client.Core.Mesh;
 using Egregore.Protocol;
+using Egregore.Server;
 using Egregore.Server.Core;
 using Egregore.Server.Core.Immunity;
 using Egregore.Testing;

@@ -3,6 +3,8 @@ using System.Net.Http.Json;
 using System.Numerics;
 using System.Text.Json;
 using Egregore.Client;
+using Egregore.Client.Internal;
+using Egregore.Internal;
 using Egregore.Modules;
 using Egregore.Protocol;
 using Egregore.Sandbox;

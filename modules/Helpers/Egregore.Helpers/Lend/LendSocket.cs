@@ -1,6 +1,7 @@
 using System.Net.WebSockets;
 using System.Threading.Channels;
 using Egregore.Client;
+using Egregore.Client.Internal;
 using Egregore.Protocol;
 
 namespace Egregore.Helpers.Lend;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using Egregore.Client;
+using Egregore.Client.Internal;
 using Egregore.Protocol;
 
 namespace Egregore.Helpers.Lend;

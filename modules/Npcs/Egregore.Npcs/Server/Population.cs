@@ -1,3 +1,4 @@
+using Egregore.Internal;
 using Egregore.Modules;
 using Egregore.Protocol;
 using Egregore.World;

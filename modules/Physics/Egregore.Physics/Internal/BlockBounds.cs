@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Internal;
 
 /// <summary>A box of whole blocks, both ends included.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -1,8 +1,9 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using Egregore.Internal;
 using Egregore.World;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Internal;
 
 /// <summary>All bodies of one database by position, on the server and on every client.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Numerics;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Internal;
 
 /// <summary>What happens to bodies outside of the solver. Both kinds of netcode apply these rules.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

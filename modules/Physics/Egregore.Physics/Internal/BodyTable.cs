@@ -1,10 +1,11 @@
 using System.ComponentModel;
 using System.Numerics;
+using Egregore.Internal;
 using Egregore.Physics.Journal;
 using Egregore.Protocol;
 using Egregore.World;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Internal;
 
 /// <summary>A table whose rows are rigid bodies, for code that does not know their type.</summary>
 /// <remarks>

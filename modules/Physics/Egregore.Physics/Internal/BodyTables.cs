@@ -3,7 +3,7 @@ using System.Numerics;
 using Egregore.Protocol;
 using Egregore.World;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Internal;
 
 /// <summary>What generated code calls for a table with a <see cref="RigidBody"/> field.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

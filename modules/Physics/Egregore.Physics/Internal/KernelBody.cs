@@ -1,9 +1,10 @@
 using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.InteropServices;
+using Egregore.Internal;
 using Egregore.World;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Internal;
 
 #pragma warning disable CS1591, CA1051 // The kernel's README describes these layouts, field by field.
 

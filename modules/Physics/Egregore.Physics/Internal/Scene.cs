@@ -4,7 +4,7 @@ using System.Numerics;
 using System.Runtime.InteropServices;
 using Egregore.World;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Internal;
 
 #pragma warning disable EGGAME105, EGGAME108 // The buffers are emptied before each use, and only copy bytes.
 #pragma warning disable EGGAME107 // The kernel gets the bytes of bodies and meshes that are validated.

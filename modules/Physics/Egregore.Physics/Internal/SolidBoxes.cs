@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Internal;
 
 /// <summary>Merges solid blocks into few boxes, greedily: runs along x, grown along z, and then along y.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -1,7 +1,8 @@
 using System.ComponentModel;
+using Egregore.Internal;
 using Egregore.World;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Internal;
 
 /// <summary>What the module's settings and the game's motion say about the world around the bodies.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -3,7 +3,7 @@ using System.Numerics;
 using System.Runtime.CompilerServices;
 using Egregore.World;
 
-namespace Egregore.Physics;
+namespace Egregore.Physics.Internal;
 
 /// <summary>One row's body in a <see cref="BodyIndex"/>, with the poses of its last frames.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -1,5 +1,7 @@
 using Egregore.Client;
 using Egregore.Client.Core;
+using Egregore.Client.Internal;
+using Egregore.Internal;
 using Egregore.WebRtc;
 using Egregore.World;
 

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 
-namespace Egregore.Substitutes;
+namespace Egregore.Internal.Substitutes;
 
 /// <summary>Substitutes for the functions of <c>Math</c>, <c>MathF</c>, <c>double</c> and <c>float</c>.</summary>
 /// <remarks>

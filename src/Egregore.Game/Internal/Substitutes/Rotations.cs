@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Numerics;
 
-namespace Egregore.Substitutes;
+namespace Egregore.Internal.Substitutes;
 
 /// <summary>Substitutes for the methods of quaternions and 2D matrices; see <see cref="Numbers"/>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 
-namespace Egregore.Substitutes;
+namespace Egregore.Internal.Substitutes;
 
 /// <summary>Ordinal substitutes for methods that use the current culture; see <see cref="Numbers"/>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -3,7 +3,7 @@ using System.Numerics;
 using System.Runtime.CompilerServices;
 using static System.Runtime.CompilerServices.MethodImplOptions;
 
-namespace Egregore.Substitutes;
+namespace Egregore.Internal.Substitutes;
 
 /// <summary>Substitutes for the methods of vectors; see <see cref="Numbers"/>.</summary>
 /// <remarks>

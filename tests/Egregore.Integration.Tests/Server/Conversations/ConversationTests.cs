@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Egregore.EndToEnd.Tests;
+using Egregore.Internal;
 using Egregore.Server.Pages;
 using Egregore.Server.Tests.Support;
 using Egregore.World;

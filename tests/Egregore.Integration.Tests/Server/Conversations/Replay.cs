@@ -1,4 +1,5 @@
 using Egregore.Client.Core;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.World;
 

@@ -1,3 +1,4 @@
+using Egregore.Internal;
 using Egregore.Photos;
 using Egregore.Photos.Server;
 using Egregore.World;

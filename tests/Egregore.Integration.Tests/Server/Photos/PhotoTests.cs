@@ -1,3 +1,4 @@
+using Egregore.Internal;
 using Egregore.Kernels;
 using Egregore.Kernels.Work;
 using Egregore.Photos.Server;

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Egregore.Client;
+using Egregore.Client.Internal;
 using Egregore.Protocol;
 
 namespace Egregore.Accounts.Tests.Support;

@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Egregore.Client;
+using Egregore.Client.Internal;
 using Egregore.Protocol;
 
 namespace Egregore.Payments.Tests.Support;

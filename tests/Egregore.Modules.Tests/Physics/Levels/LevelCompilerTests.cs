@@ -1,6 +1,7 @@
 using System.Numerics;
 using System.Text.Json.Nodes;
 using Egregore.Physics.Compiler;
+using Egregore.Physics.Internal;
 
 namespace Egregore.Physics.Tests;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.Server.Core.Loop;
 using Egregore.Server.Hosting;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.World;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Egregore.Server;
 using Egregore.Server.Core.Matchmaking;
 using Egregore.Server.Core.Sessions;
 

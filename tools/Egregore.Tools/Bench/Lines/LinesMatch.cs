@@ -19,7 +19,7 @@ internal sealed record LinesMatch(Setup Setup, int Seconds, TestLines Lines = Te
         var options = new TestWorldOptions
         {
             Lines = Lines,
-            Server = Setup.Apply(new Egregore.Server.Core.AuthorityOptions()),
+            Server = Setup.Apply(new Egregore.Server.AuthorityOptions()),
         };
         var world = new TestWorld(Setup.CreateGame, (ulong)Seed, options);
         var screens = new Screen?[Setup.Players];

@@ -2,6 +2,7 @@ extern alias kick;
 using System.Text.Json;
 using Egregore.Bench.Strategy;
 using Egregore.Client;
+using Egregore.Client.Internal;
 using Egregore.Server;
 using Egregore.Server.Core;
 using Egregore.Tools.Bench.Net;

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Egregore.Client;
+using Egregore.Client.Internal;
 using Egregore.Helpers;
 using Egregore.Server;
 using Egregore.Tasks;

@@ -1,3 +1,4 @@
+using Egregore.Internal;
 using Egregore.Tasks;
 using Egregore.Tools.Bench.Durability;
 using Egregore.World;

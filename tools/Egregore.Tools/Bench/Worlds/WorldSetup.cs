@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using Egregore.Bench.Strategy;
 using Egregore.Client;
+using Egregore.Client.Internal;
 using Egregore.Server;
 using Egregore.Tools.Bench.Net;
 using Egregore.Tools.Bench.Play;

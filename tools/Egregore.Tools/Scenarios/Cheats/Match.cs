@@ -1,4 +1,5 @@
 using Egregore.Protocol;
+using Egregore.Server;
 using Egregore.Server.Core;
 using Egregore.Testing;
 using Egregore.World;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Egregore.Server;
 using Egregore.Server.Core;
 using Egregore.Testing;
 using Egregore.Tools.Scenarios.Cheats;

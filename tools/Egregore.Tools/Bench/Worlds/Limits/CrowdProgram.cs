@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Text.Json;
 using Egregore.Client;
+using Egregore.Client.Internal;
 using Egregore.Server;
 using Egregore.Server.Core;
 using Egregore.Server.Core.Telemetry;

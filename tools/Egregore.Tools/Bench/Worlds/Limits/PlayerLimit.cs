@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text.Json;
 using Egregore.Client;
+using Egregore.Client.Internal;
 using Egregore.Protocol;
 using Egregore.Tools.Bench.Net;
 using Egregore.Tools.Bench.Play;
