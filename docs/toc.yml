@@ -4,6 +4,8 @@
   href: comparison.md
 - name: Limits
   href: limits.md
+- name: What is stable
+  href: reference/stability.md
 - name: Make a game
   expanded: true
   items:

@@ -1,6 +1,5 @@
 using Egregore;
 using Egregore.Client;
-using Egregore.Client.Core;
 using Microsoft.Xna.Framework;
 
 /// <summary>The players on this device. The first one has every controller that no other has taken.</summary>

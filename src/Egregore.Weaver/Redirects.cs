@@ -7,8 +7,9 @@ using static Mono.Cecil.Cil.Instruction;
 namespace Egregore.Weaver;
 
 /// <summary>
-/// Redirects the calls and casts whose result depends on the processor or the culture to <c>Egregore.Internal.Substitutes</c>.
-/// The analyzer's <c>Substitutions</c> must allow no more than this class redirects.
+/// Redirects the calls and casts whose result depends on the processor or the culture to
+/// <c>Egregore.Internal.Substitutes</c>. The analyzer's <c>Substitutions</c> must allow no more than this class
+/// redirects.
 /// </summary>
 internal sealed class Redirects
 {

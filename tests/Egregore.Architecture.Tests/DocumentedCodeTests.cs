@@ -172,7 +172,11 @@ public sealed partial class DocumentedCodeTests
         var isProgram = files.Any(file => file.GetCompilationUnitRoot().Members.Any(SyntaxKind.GlobalStatement));
         var options = new CSharpCompilationOptions(
             isProgram ? OutputKind.ConsoleApplication : OutputKind.DynamicallyLinkedLibrary,
-            nullableContextOptions: NullableContextOptions.Enable
+            nullableContextOptions: NullableContextOptions.Enable,
+            // A page that uses a preview has to show the line that opts in.
+            specificDiagnosticOptions: Regex
+                .Matches(text, @"(?<=<NoWarn>\$\(NoWarn\);)EGPREVIEW\d+")
+                .Select(id => KeyValuePair.Create(id.Value, ReportDiagnostic.Suppress))
         );
         CSharpGeneratorDriver
             .Create(new GameGenerator())

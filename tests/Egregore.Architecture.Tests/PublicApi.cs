@@ -16,13 +16,13 @@ internal static class PublicApi
         | BindingFlags.Static
         | BindingFlags.DeclaredOnly;
 
-    public static string Print(Assembly assembly)
+    public static string Print(Assembly assembly, Func<Type, bool> isIncluded)
     {
         var text = new StringBuilder();
         foreach (
             var type in assembly
                 .GetTypes()
-                .Where(t => IsVisible(t) && !t.Name.Contains('<'))
+                .Where(t => IsVisible(t) && !t.Name.Contains('<') && isIncluded(t))
                 .OrderBy(Name, StringComparer.Ordinal)
         )
         {
@@ -30,7 +30,10 @@ internal static class PublicApi
                 type.BaseType is { } b && b != typeof(object) && b != typeof(ValueType) && b != typeof(Enum)
                     ? $" : {Name(b)}"
                     : "";
-            text.Append(KindOf(type)).Append(' ').Append(Name(type)).Append(bases).Append('\n');
+            text.Append(KindOf(type)).Append(' ').Append(Name(type)).Append(bases);
+            if (type.GetCustomAttribute<ExperimentalAttribute>() is { } preview)
+                text.Append(" (preview ").Append(preview.DiagnosticId).Append(')');
+            text.Append('\n');
             foreach (var line in Members(type).Order(StringComparer.Ordinal).Distinct(StringComparer.Ordinal))
                 text.Append("  ").Append(line).Append('\n');
         }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
 using Egregore.Cluster.Players;
@@ -24,6 +25,7 @@ namespace Egregore.Cluster;
 /// Runs a server as one node of a cluster. The nodes share a database, and each world runs on one of them. When a node
 /// fails, the others take its worlds over.
 /// </summary>
+[Experimental("EGPREVIEW002", Message = "Clusters have run only as three nodes on one machine.")]
 public static class EgregoreCluster
 {
     private const string Id = "egregore";

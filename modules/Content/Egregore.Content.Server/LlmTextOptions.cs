@@ -1,9 +1,11 @@
 using System.ComponentModel.DataAnnotations;
+using System.Diagnostics.CodeAnalysis;
 using Egregore.Modules;
 
 namespace Egregore.Content.Server;
 
 /// <summary>The content module's language model, which rewrites players' texts on request.</summary>
+[Experimental("EGPREVIEW003", Message = "It has run only against a stand-in for a language model.")]
 public sealed record LlmTextOptions : IValidatableObject
 {
     /// <summary>

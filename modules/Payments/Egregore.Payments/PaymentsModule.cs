@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using Egregore.Accounts;
 using Egregore.Modules;
 
@@ -10,6 +11,7 @@ namespace Egregore.Payments;
 /// </summary>
 [ServerModule("Egregore.Accounts.Server.AccountsServer, Egregore.Accounts.Server")]
 [ServerModule("Egregore.Payments.Server.PaymentsServer, Egregore.Payments.Server")]
+[Experimental("EGPREVIEW001", Message = "Payments have never run against Stripe's servers.")]
 public sealed partial class PaymentsModule : Module
 {
     /// <summary>The item that the winner of a contest receives. Its entitlement counts the wins.</summary>

@@ -15,7 +15,7 @@ internal sealed class ExportCommand : Command
     };
     private readonly Option<string> _for = new("--for")
     {
-        Description = "c: a native library with headers; unity: a UPM package; godot: an addon for GDScript",
+        Description = "c: a native library with headers; unity: a UPM package (preview); godot: an addon for GDScript",
         DefaultValueFactory = _ => "c",
     };
     private readonly Option<string> _out = new("--out")

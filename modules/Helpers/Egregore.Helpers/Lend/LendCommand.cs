@@ -45,7 +45,7 @@ internal sealed class LendCommand : Command
     private readonly Option<bool> _json;
 
     public LendCommand(Game? game)
-        : base("lend", "Compute a server's tasks in sandboxed processes, and get a receipt for each")
+        : base("lend", "Compute a server's tasks in sandboxed processes, and get a receipt for each (preview)")
     {
         _game = game;
         Add(_url);

@@ -1,8 +1,10 @@
 using System.ComponentModel.DataAnnotations;
+using System.Diagnostics.CodeAnalysis;
 
 namespace Egregore.Npcs;
 
 /// <summary>The language model that speaks for NPCs. The limits hold for all rooms of one server.</summary>
+[Experimental("EGPREVIEW003", Message = "It has run only against a stand-in for a language model.")]
 public sealed record NpcModelOptions
 {
     /// <summary>

@@ -12,7 +12,7 @@ internal static class Corpus
 {
     public static Specimen[] All { get; } =
     [
-        .. new[] { typeof(Hello), typeof(Everything.Root), typeof(Photos.Server.PhotoRequest) }
+        .. new[] { typeof(Hello), typeof(Wire.Tests.Everything.Root), typeof(Photos.Server.PhotoRequest) }
             .SelectMany(TypesOf)
             .Select(Of),
     ];

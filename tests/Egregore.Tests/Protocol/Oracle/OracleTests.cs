@@ -15,7 +15,8 @@ public sealed class OracleTests
     private const int ValuesPerTable = 40;
 
     [Fact]
-    public void Everything_that_the_generator_supports() => AgreeOnAll("everything.fbs", typeof(Everything.Root));
+    public void Everything_that_the_generator_supports() =>
+        AgreeOnAll("everything.fbs", typeof(Wire.Tests.Everything.Root));
 
     [Fact]
     public void Every_message_of_the_wire() => AgreeOnAll("egregore.fbs", typeof(Hello));
