@@ -210,6 +210,7 @@ internal sealed class WorldParts
                     seating,
                     motion.Positions,
                     ghosts,
+                    Bots,
                     departures,
                     Uploads,
                     Modules,

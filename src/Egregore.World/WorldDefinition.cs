@@ -195,6 +195,7 @@ public sealed class WorldDefinition
             HidesPositions = HidesPositions,
             TeamOf = TeamOf,
             Triggers = Triggers,
+            Bot = Bot,
             Budget = Budget,
             RemovedTables = RemovedTables,
             Modules = Modules,

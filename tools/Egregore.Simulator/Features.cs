@@ -87,7 +87,7 @@ internal static class Matrix
         (Features.Zones, Features.Motion, Features.Rollback),
         (Features.RatedMatches, Features.Rooms, Features.None),
         (Features.LocalSeats, Features.None, Features.Zones),
-        (Features.Bots, Features.Motion, Features.Zones),
+        (Features.Bots, Features.Motion, Features.None),
         (Features.ClickToMove, Features.Motion, Features.ControlledRows | Features.Bots),
         (Features.Replays, Features.Rollback, Features.None),
         (Features.DelayedSpectators, Features.Replays | Features.Spectators, Features.None),

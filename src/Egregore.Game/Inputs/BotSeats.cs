@@ -17,8 +17,8 @@ namespace Egregore;
 public sealed class BotAttribute : Attribute;
 
 /// <summary>
-/// Lets reducers seat bots, which the game's <see cref="BotAttribute">[Bot]</see> method plays. A world has up to 64,
-/// in addition to its <c>PlayersMax</c>. Predictions and rebuilds add and remove none.
+/// Lets reducers seat bots, which the game's <see cref="BotAttribute">[Bot]</see> method plays. A world or zone has up
+/// to 64, in addition to its <c>PlayersMax</c>. Predictions and rebuilds add and remove none.
 /// </summary>
 public static class BotSeats
 {
@@ -44,7 +44,7 @@ public static class BotSeats
         if (ctx.Bots().Length >= CountMax)
             throw ctx.Reject($"The world has {CountMax} bots. OnJoin runs for bots too, so check ctx.IsBot there.");
 
-        var seat = new PeerId(ctx.Random.NextUInt64(), ctx.Random.NextUInt64());
+        var seat = ctx.NewResident();
         var motion = (IMotion)ctx.Db.Definition.Motion!;
         var state = new byte[motion.StateSizeBytes];
         motion.Start(seat, state);
@@ -90,13 +90,13 @@ public static class BotSeats
     /// <summary>Whether a seat belongs to a bot. That of a dropped player still belongs to the player.</summary>
     public static bool IsBot(this ReducerContext ctx, PeerId seat) => Find(ctx.Db, seat) is { IsStandIn: false };
 
-    /// <summary>The seats that belong to bots, the oldest first.</summary>
+    /// <summary>The seats that belong to bots, the oldest first. In a game with zones, those of this zone.</summary>
     public static PeerId[] Bots(this ReducerContext ctx) => Of(ctx.Db);
 
     internal static PeerId[] Of(Database db)
     {
         List<KeptBot> rows = db.Definition.Bot is null ? [] : [.. Rows(db).Rows];
-        rows.RemoveAll(static row => row.IsStandIn || row.IsLeaving);
+        rows.RemoveAll(row => row.IsStandIn || row.IsLeaving || !IsLocal(db, Presence.IdOf(row.Id)));
         rows.Sort(static (left, right) => left.Order.CompareTo(right.Order));
         return [.. rows.ConvertAll(static row => Presence.IdOf(row.Id))];
     }
@@ -109,6 +109,10 @@ public static class BotSeats
 
     internal static KeptBot? Find(Database db, PeerId seat) => db.Definition.Bot is null ? null : Rows(db).Find(seat);
 
+    /// <summary>False for a seat of a neighbouring zone, whose row here is a copy.</summary>
+    internal static bool IsLocal(Database db, PeerId seat) =>
+        db.Definition.ZoneCells == 0 || db.IsPlayerLocal?.Invoke(seat) != false;
+
     internal static void Register(WorldBuilder world, IMotion motion, GameSystem.Sequence hooks)
     {
         if (world.BotRule is not { } rule)
@@ -119,7 +123,6 @@ public static class BotSeats
 
         var problem =
             motion is Still ? "needs a Motion. For inputs alone, use new Controls<TInput>()"
-            : world.HasZones ? "cannot play across zones. Remove ZoneCells, or use NPCs"
             : motion.InputType is { } input && input != rule.InputType
                 ? $"returns {rule.InputType.Name}: return {input.Name}, the input of the game's motion"
             : null;

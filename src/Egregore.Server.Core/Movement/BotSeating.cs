@@ -7,7 +7,8 @@ namespace Egregore.Server.Core.Movement;
 
 /// <summary>
 /// Lets the game's <c>[Bot]</c> method stand in for dropped players, and keeps a body for each row of
-/// <see cref="BotSeats"/> that has no session. Following the rows also covers restarts, saves and undone transactions.
+/// <see cref="BotSeats"/> that has no session. Following the rows also covers restarts, saves, zone handoffs and undone
+/// transactions.
 /// </summary>
 /// <remarks>Belongs to the world's loop. Call it between transactions.</remarks>
 internal sealed class BotSeating
@@ -71,6 +72,11 @@ internal sealed class BotSeating
 
     public bool IsBusy => _seats.Count > 0 && _sessions.Count > 0;
 
+    /// <summary>The seats that the method plays, except those that still have a session here.</summary>
+    public IEnumerable<BotSeat> Bodies => _seats.Values.OfType<BotSeat>();
+
+    public BotSeat? FindBody(PeerId seat) => _seats.GetValueOrDefault(seat);
+
     /// <summary>Takes over for a player who has lost its connection, unless the game declines.</summary>
     public void StandIn(Session session)
     {
@@ -110,7 +116,7 @@ internal sealed class BotSeating
     {
         foreach (var session in _sessions.All)
         {
-            if (session.DetachedMs != 0)
+            if (session is { DetachedMs: not 0, IsMoving: false })
                 FollowDropped(session);
         }
 
@@ -133,7 +139,7 @@ internal sealed class BotSeating
     /// <summary>Returns false until the end of a kicked player's session is durable.</summary>
     private bool TryRelease(PeerId player)
     {
-        if (_rows.Find(player) is { IsHeld: true })
+        if (FindRow(player) is { IsHeld: true })
             Run(BotSeats.ReleaseName, player);
         return !_transactor.Sessions.All.Any(session => session.Peer == player && session.HasEnded);
     }
@@ -155,7 +161,7 @@ internal sealed class BotSeating
     {
         foreach (var player in players.Where(player => _transactor.Sessions.Find(player) is { HasEnded: false }))
         {
-            var isAway = _all.FindLocal(player) is null && !_room.IsSpectator(player);
+            var isAway = _all.Find(player) is null && !_room.IsSpectator(player);
             if (!isAway || AddBody(player, name: "") is not { } body)
                 continue;
             if (Accepts(body.Avatar!))
@@ -172,14 +178,14 @@ internal sealed class BotSeating
         if (body?.TakeKick() == true)
             Run(BotSeats.RemoveName, seat);
 
-        var isDropped = _rows.Find(seat) is { IsStandIn: true };
+        var isDropped = FindRow(seat) is { IsStandIn: true };
         if (isDropped && (person is null ? _transactor.Sessions.Find(seat) is null : person.DetachedMs == 0))
             Run(BotSeats.HandBackName, seat);
-        if (_rows.Find(seat) is not { } row)
+        if (FindRow(seat) is not { } row)
         {
             if (body is not null)
                 _seating.RemoveBot(body);
-            else if (person is null)
+            else if (person is null && _all.FindGhost(seat) is null)
                 _simulation.Avatars.Remove(seat);
             return false;
         }
@@ -195,10 +201,14 @@ internal sealed class BotSeating
         return true;
     }
 
+    /// <summary>Leaves out the copies of other zones' rows.</summary>
+    private KeptBot? FindRow(PeerId seat) => BotSeats.IsLocal(_transactor.Db, seat) ? _rows.Find(seat) : null;
+
     /// <summary>Null if the motion fails, or the world is full.</summary>
     private BotSeat? AddBody(PeerId seat, string name)
     {
-        var created = _simulation.Avatars.Get(seat);
+        // A ghost's state may be older than the one that a handoff has brought.
+        var created = _all.FindGhost(seat) is null ? _simulation.Avatars.Get(seat) : null;
         if ((created?.State ?? _seating.Restore(seat).ToArray()) is not { Length: > 0 } state)
             return null;
         if (_seating.AddBot(seat, name, at: null, state) is not { } body)

@@ -119,9 +119,13 @@ internal sealed class Seating(
     }
 
     /// <summary>
-    /// Lets a ghost continue a player who is handed off, so that its viewers keep seeing the same body.
+    /// Lets a ghost continue a seat that is handed off, so that its viewers keep seeing the same body.
     /// </summary>
-    public void Replace(Session session, GhostSeat ghost) => TryShow(ghost, session.Seat, isThin: false);
+    public void Replace(Seat seat, GhostSeat ghost)
+    {
+        seat.Avatar!.RunsBot = false;
+        TryShow(ghost, seat, isThin: false);
+    }
 
     /// <summary>Adds a ghost to the world, or moves it.</summary>
     /// <param name="ghost">The ghost.</param>
@@ -146,7 +150,11 @@ internal sealed class Seating(
     {
         StartBot(id, at, rollback?.TakeRecoveredBot(id)?.State ?? state);
         var bot = new BotSeat(id, name, settings.Clock);
-        if (!bodies.TryAdd(bot))
+        // A bot from another zone continues its ghost, so that its viewers keep seeing the same body.
+        var ghost = seats.RemoveGhost(id);
+        if (ghost is not null)
+            stepped.Replace(ghost, bot);
+        if (!bodies.TryAdd(bot, ghost))
             return null;
         seats.Add(bot);
         SetState(bot, _state);

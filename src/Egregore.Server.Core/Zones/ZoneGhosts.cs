@@ -8,8 +8,8 @@ using Egregore.World.Zones;
 namespace Egregore.Server.Core.Zones;
 
 /// <summary>
-/// Ghosts: players who are in this zone's simulation without a session here. They belong to a neighbouring zone, or
-/// have arrived and not connected yet. Any thread may relay messages to them; the rest belongs to the world's loop.
+/// Ghosts: the players and bots of neighbouring zones, and players who have arrived and not connected yet. Any thread
+/// may relay messages to them; the rest belongs to the world's loop.
 /// </summary>
 internal sealed class ZoneGhosts(SeatTable seats, Seating seating, WorldLoop loop, int stateBytes)
 {
@@ -86,13 +86,13 @@ internal sealed class ZoneGhosts(SeatTable seats, Seating seating, WorldLoop loo
         seating.Show(ghost, state, teleports);
     }
 
-    /// <summary>A player that is handed off becomes a ghost, and its viewers keep seeing the same body.</summary>
-    public void Replace(Session session, ZoneId zone, long nowMs)
+    /// <summary>A seat that is handed off becomes a ghost, and its viewers keep seeing the same body.</summary>
+    public void Replace(Seat seat, ZoneId zone, long nowMs)
     {
-        if (session.Seat.Handle == 0 || session.Seat.State.Length == 0)
+        if (seat.Handle == 0 || seat.State.Length == 0)
             return;
-        seating.Replace(session, Add(session.Peer, session.Name));
-        Show(session.Peer, session.Name, zone, session.Seat.State, teleports: null, nowMs);
+        seating.Replace(seat, Add(seat.Id, seat.Name));
+        Show(seat.Id, seat.Name, zone, seat.State, teleports: null, nowMs);
     }
 
     /// <summary>Removes a ghost whose zone reports that the player has left or moved out of range.</summary>

@@ -18,7 +18,7 @@ internal sealed partial class ZoneRunner
     /// <summary>Queues a module's message for the neighbours that may have players near one of this zone.</summary>
     public void SendModuleMessage(PeerId player, double distance, ReadOnlySpan<byte> payload)
     {
-        if (_sessions.Find(player) is not { } session || CellOf(session) is not { } cell)
+        if (_sessions.Find(player) is not { } session || CellOf(session.Seat) is not { } cell)
             return;
         // A neighbour's players may stand a little beyond its border.
         var cells = Math.Min(_borderCells, Math.Ceiling(distance / CellUnits) + HysteresisCells);
@@ -55,13 +55,15 @@ internal sealed partial class ZoneRunner
         {
             var neighbour = Find(from);
             neighbour.WatchedMs = nowMs;
+            if (!message.IsForBots)
+                neighbour.PlayersNearMs = nowMs;
             if (message.Begins)
                 neighbour.Watch?.Restart();
             neighbour.Watch ??= _partition.Borders.Watch(from, _borderCells);
         }
 
         if (message.Approaches || message.Handoff is not null)
-            RequestWatch(from, nowMs);
+            RequestWatch(from, isForBots: false, nowMs);
         if (message is not { News: null, Ghosts: null } && Find(from).TakeInOrder(message.UpdateNumber))
             ApplyUpdate(from, message, nowMs);
         foreach (var relay in message.Relays)
@@ -76,7 +78,8 @@ internal sealed partial class ZoneRunner
         {
             // A player who has just arrived may still be on its old zone's list.
             var peer = Read(body.Peer);
-            if (_sessions.Find(peer) is null && _partition.Players.WhereIs(peer) is not { Zone: "" })
+            var hasSeat = _sessions.Find(peer) is not null || _bots?.FindBody(peer) is not null;
+            if (!hasSeat && _partition.Players.WhereIs(peer) is not { Zone: "" })
                 _ghosts.Show(peer, body.Name, from, body.State.Span, body.Teleports, nowMs);
         }
 
@@ -109,6 +112,8 @@ internal sealed partial class ZoneRunner
         if (_ghosts.Sweep(nowMs) is not [_, ..] silent)
             return;
         _partition.Borders.RemoveGhosts(silent.Select(ghost => ghost.Id), nowMs);
+        // Such a player has arrived, but its client has not followed.
+        _bots?.StandInAfterRestart(silent.Where(ghost => ghost.Zone == _map.Here).Select(ghost => ghost.Id));
         // A neighbour that has only stalled must send them again.
         foreach (var ghost in silent.Where(ghost => ghost.Zone != _map.Here))
             Find(ghost.Zone).RequestedMs = NeverMs;
@@ -128,12 +133,17 @@ internal sealed partial class ZoneRunner
             Resume();
         }
 
-        var cells = _sessions.All.Select(CellOf).OfType<Cell>().Distinct();
-        foreach (var next in cells.SelectMany(cell => _map.Near(cell, _borderCells)).Distinct())
-            RequestWatch(next, nowMs);
+        foreach (var next in ZonesNear(_sessions.All.Select(session => session.Seat)))
+            RequestWatch(next, isForBots: false, nowMs);
+        // Bots look only at a zone whose players look back, or two zones would keep each other awake forever.
+        foreach (var next in ZonesNear(Bots).Where(next => nowMs - Find(next).PlayersNearMs <= WatchedForMs))
+            RequestWatch(next, isForBots: true, nowMs);
     }
 
-    private void RequestWatch(ZoneId next, long nowMs)
+    private IEnumerable<ZoneId> ZonesNear(IEnumerable<Seat> seats) =>
+        seats.Select(CellOf).OfType<Cell>().Distinct().SelectMany(cell => _map.Near(cell, _borderCells)).Distinct();
+
+    private void RequestWatch(ZoneId next, bool isForBots, long nowMs)
     {
         var neighbour = Find(next);
         if (nowMs - neighbour.RequestedMs < WatchEveryMs)
@@ -142,7 +152,7 @@ internal sealed partial class ZoneRunner
         neighbour.RequestedMs = nowMs;
         _messenger.Post(
             next,
-            new ZoneMessage { Watches = true, Begins = begins },
+            new ZoneMessage { Watches = true, Begins = begins, IsForBots = isForBots },
             (_, _) => { },
             (_, _) => neighbour.RequestedMs = NeverMs
         );
@@ -158,10 +168,10 @@ internal sealed partial class ZoneRunner
         if (neighbour.Watch is { } watch)
         {
             var latest = ListBorderPlayers(next, neighbour.SentMs, nowMs);
-            update = watch.Take(_borderPlayers) is { } some ? Write(some) : null;
+            update = watch.Take(_borderPlayers.Keys) is { } some ? Write(some) : null;
             // A player's rows must not arrive before its ghost.
             foreach (var player in (update?.Players ?? []).Where(player => player.IsThere))
-                _dueGhosts.Add(_sessions.Find(Read(player.Peer))!);
+                _dueGhosts.Add(_borderPlayers[Read(player.Peer)]);
             if (latest != neighbour.GhostsSentMs || nowMs - neighbour.SentMs >= GhostIntervalMs)
             {
                 ghosts = new ZoneGhostList { Bodies = [.. _dueGhosts.Select(Write)] };
@@ -193,7 +203,7 @@ internal sealed partial class ZoneRunner
     }
 
     /// <summary>
-    /// Lists the players that a neighbour mirrors, and those whose ghosts are due. In a crowd, a ghost that no player
+    /// Lists the seats that a neighbour mirrors, and those whose ghosts are due. In a crowd, a ghost that no player
     /// of the neighbour can see is due once a second.
     /// </summary>
     /// <returns>A number that changes when one of them has moved.</returns>
@@ -204,14 +214,24 @@ internal sealed partial class ZoneRunner
         var latest = 0L;
         foreach (var session in _sessions.All)
         {
-            var cells = !session.IsMoving && CellOf(session) is { } cell ? _map.Outside(next, cell) : long.MaxValue;
+            var cells = !session.IsMoving && CellOf(session.Seat) is { } cell ? _map.Outside(next, cell) : long.MaxValue;
             if (cells > _borderCells)
                 continue;
-            _borderPlayers.Add(session.Peer);
+            _borderPlayers.Add(session.Peer, session.Seat);
             latest = Math.Max(latest, session.Seat.MovedMs);
             var mayWait = cells > _sightCells && session.PhaseMs != 0 && session.Seat.EditedMs < sentMs;
             if (!mayWait || nowMs >= session.NextTurnMs(sentMs, GhostIntervalMs))
-                _dueGhosts.Add(session);
+                _dueGhosts.Add(session.Seat);
+        }
+
+        // A bot has its body before its arrival is durable.
+        foreach (var bot in Bots.Where(bot => _partition.Players.HomeOf(bot.Id) == _map.Here))
+        {
+            if (CellOf(bot) is not { } cell || _map.Outside(next, cell) > _borderCells)
+                continue;
+            _borderPlayers[bot.Id] = bot;
+            _dueGhosts.Add(bot);
+            latest = Math.Max(latest, bot.MovedMs);
         }
 
         return Math.Max(latest, _borderPlayers.Count);
@@ -220,6 +240,7 @@ internal sealed partial class ZoneRunner
     private bool HasLeft(ZonePlayer player) =>
         !player.IsThere
         && (_partition.Players.WhereIs(Read(player.Peer))?.Number ?? 0) == player.Number
+        && !_departures.ContainsKey(Read(player.Peer))
         && _sessions.Find(Read(player.Peer)) is not { IsMoving: true };
 
     private static PeerId Read(ZonePeer peer) => new(peer.High, peer.Low);
@@ -231,13 +252,13 @@ internal sealed partial class ZoneRunner
         return neighbour;
     }
 
-    private static ZoneBody Write(Session session) =>
+    private static ZoneBody Write(Seat seat) =>
         new()
         {
-            Peer = Write(session.Peer),
-            Name = session.Name,
-            State = session.Seat.State,
-            Teleports = session.Seat.Avatar?.Teleports ?? 0,
+            Peer = Write(seat.Id),
+            Name = seat.Name,
+            State = seat.State,
+            Teleports = seat.Avatar?.Teleports ?? 0,
         };
 
     private static ZonePeer Write(PeerId peer) => new(peer.High, peer.Low);
@@ -284,6 +305,9 @@ internal sealed partial class ZoneRunner
         public BorderWatch? Watch { get; set; }
 
         public long WatchedMs { get; set; }
+
+        /// <summary>When it has last subscribed for its players, and not just for its bots.</summary>
+        public long PlayersNearMs { get; set; } = NeverMs;
 
         public long RequestedMs { get; set; } = NeverMs;
 

@@ -12,8 +12,8 @@ using Egregore.World.Zones;
 namespace Egregore.Server.Core.Zones;
 
 /// <summary>
-/// Runs one zone of a divided world. A player who crosses a border is handed to the next zone together with its rows,
-/// and players on both sides see each other.
+/// Runs one zone of a divided world. A player or bot that crosses a border is handed to the next zone together with its
+/// rows, and those on both sides see each other.
 /// </summary>
 /// <remarks>Belongs to the world's loop, except for <see cref="Receive"/>.</remarks>
 internal sealed partial class ZoneRunner
@@ -51,6 +51,8 @@ internal sealed partial class ZoneRunner
     private readonly Seating _seating;
     private readonly PositionStore _positions;
     private readonly ZoneGhosts _ghosts;
+    private readonly BotSeating? _bots;
+    private readonly ZoneCapacity _capacity;
     private readonly Departures _sessionEnds;
     private readonly SessionTable _sessions;
     private readonly Uploads _uploads;
@@ -71,8 +73,8 @@ internal sealed partial class ZoneRunner
     private readonly Dictionary<PeerId, long> _stays = [];
     private readonly Dictionary<PeerId, int> _redirects = [];
     private readonly Dictionary<ZoneId, Neighbour> _neighbours = [];
-    private readonly HashSet<PeerId> _borderPlayers = [];
-    private readonly HashSet<Session> _dueGhosts = [];
+    private readonly Dictionary<PeerId, Seat> _borderPlayers = [];
+    private readonly HashSet<Seat> _dueGhosts = [];
     private readonly int _sightCells;
     private volatile bool _isStopped;
     private long _sweptMs;
@@ -89,6 +91,7 @@ internal sealed partial class ZoneRunner
         Seating seating,
         PositionStore positions,
         ZoneGhosts ghosts,
+        BotSeating? bots,
         Departures departures,
         Uploads uploads,
         ModuleSet modules,
@@ -109,6 +112,8 @@ internal sealed partial class ZoneRunner
         _seating = seating;
         _positions = positions;
         _ghosts = ghosts;
+        _bots = bots;
+        _capacity = new ZoneCapacity(transactor.Db);
         _sessionEnds = departures;
         _uploads = uploads;
         _modules = modules;
@@ -133,7 +138,12 @@ internal sealed partial class ZoneRunner
     public ZoneLoad Load { get; }
 
     /// <summary>Whether the next tick has something to do.</summary>
-    public bool IsBusy => _departures.Count > 0 || _arrivals.Count > 0 || _ghosts.HasRelays;
+    public bool IsBusy => _departures.Count > 0 || _arrivals.Count > 0 || _ghosts.HasRelays || AreBotsWatched;
+
+    private IEnumerable<BotSeat> Bots => _bots?.Bodies ?? [];
+
+    private bool AreBotsWatched =>
+        Bots.Any() && _neighbours.Values.Any(static neighbour => neighbour.Watch is not null);
 
     /// <summary>
     /// Finds a joining player's zone, as the path of its WebSocket; null for this zone. False while the player is in a
@@ -163,11 +173,9 @@ internal sealed partial class ZoneRunner
     public bool IsLeaving(Session session) =>
         session.IsMoving
         || (
-            _partition.CellOf(session.Seat.State) is { } cell
-            && _map.Outside(_map.Here, cell) > HysteresisCells
-            && !MustStay(session.Peer)
+            FindNextZone(session.Seat) is { } next
             && !(_partition.Players.AwaitsCall(session.Id) && _nowMs - session.OpenedMs < AwaitMsOf(session))
-            && Begin(session, _map.Of(cell))
+            && Begin(session, next)
         );
 
     /// <summary>Receives a message from another zone. Any thread.</summary>
@@ -235,7 +243,7 @@ internal sealed partial class ZoneRunner
 
             // The write has failed, so the player is still here.
             _departures.Remove(peer);
-            if (departure.Session is { } session)
+            if (departure.Session is { IsOpen: true } session)
                 CancelHandoff(session);
         }
     }
@@ -249,6 +257,12 @@ internal sealed partial class ZoneRunner
         {
             if (!IsLeaving(session))
                 Announce(session, nowMs);
+        }
+
+        foreach (var bot in Bots.ToArray())
+        {
+            if (FindNextZone(bot) is { } next)
+                Depart(bot.Id, next, nowMs);
         }
 
         Settle(nowMs);
@@ -289,8 +303,14 @@ internal sealed partial class ZoneRunner
             incoming.Done.Cancel();
     }
 
-    /// <summary>A player's cell; null if it is not in the world.</summary>
-    private Cell? CellOf(Session session) => session.Seat.Handle == 0 ? null : _partition.CellOf(session.Seat.State);
+    /// <summary>A seat's cell; null if it is not in the world.</summary>
+    private Cell? CellOf(Seat seat) => seat.Handle == 0 ? null : _partition.CellOf(seat.State);
+
+    /// <summary>The zone to which a seat has to be handed off; null if it stays.</summary>
+    private ZoneId? FindNextZone(Seat seat) =>
+        _partition.CellOf(seat.State) is { } cell && _map.Outside(_map.Here, cell) > HysteresisCells && !MustStay(seat.Id)
+            ? _map.Of(cell)
+            : null;
 
     private int AwaitMsOf(Session session) => _uploads.Has(session) ? AwaitLargeCallMs : AwaitCallMs;
 
@@ -302,7 +322,7 @@ internal sealed partial class ZoneRunner
     /// </summary>
     private void Announce(Session session, long nowMs)
     {
-        if (CellOf(session) is not { } cell || _map.Outside(_map.Here, cell) == 0)
+        if (CellOf(session.Seat) is not { } cell || _map.Outside(_map.Here, cell) == 0)
             return;
         var last = session.PartState<Announcement>();
         var position = _transactor.Definition.Motion!.Position(session.Seat.State);
@@ -347,10 +367,12 @@ internal sealed partial class ZoneRunner
     private bool Depart(PeerId peer, ZoneId next, long nowMs)
     {
         var session = _sessions.Find(peer);
+        var seat = (Seat?)_bots?.FindBody(peer) ?? session?.Seat;
         // The next zone continues from the time of the stored state.
-        if (session is not null)
-            _positions.Store(session.Seat);
+        if (seat is not null)
+            _positions.Store(seat);
 
+        var awayMs = _transactor.WorldTimeMs - _transactor.Sessions.Find(peer)?.DisconnectedMs;
         var transaction = _partition.Players.Depart(peer, next, nowMs);
         if (transaction == 0)
         {
@@ -359,10 +381,24 @@ internal sealed partial class ZoneRunner
             return false;
         }
 
-        if (session is not null)
-            session.IsMoving = true;
-        _departures[peer] = new Departure(session, _partition.Players.WhereIs(peer)!.Value.Number, transaction);
+        session?.IsMoving = true;
+        var number = _partition.Players.WhereIs(peer)!.Value.Number;
+        _departures[peer] = new Departure(session, number, transaction) { AwayMs = awayMs ?? 0 };
+        if (seat is { Avatar.RunsBot: true })
+            StopBot(seat, next, nowMs);
         return true;
+    }
+
+    /// <summary>
+    /// A bot's rows have left, so it must not think any more, and it has no client to redirect. If the handoff fails,
+    /// it gets a new body from its rows.
+    /// </summary>
+    private void StopBot(Seat seat, ZoneId next, long nowMs)
+    {
+        _ghosts.Replace(seat, next, nowMs);
+        if (seat is ClientSeat dropped)
+            _sessionEnds.Forget(dropped.Session);
+        _bots!.Update();
     }
 
     /// <summary>Cancels a handoff: the client reconnects here, and repeats its unanswered calls.</summary>
@@ -388,6 +424,7 @@ internal sealed partial class ZoneRunner
             Bytes = whereabouts.Handoff,
             Device = departure.Session?.Login is { } login ? Write(login.Device) : null,
             Name = departure.Session is { Seat.Handle: not 0 } session ? session.Name : "",
+            AwayMs = departure.AwayMs,
         };
         _messenger.Post(
             next,
@@ -415,6 +452,8 @@ internal sealed partial class ZoneRunner
             var back = _partition.Players.Arrive(
                 _partition.Players.WhereIs(peer)!.Value.Handoff,
                 departure.Number + 1,
+                departure.AwayMs,
+                static _ => { },
                 nowMs
             );
             if (back.Code != RefusalCode.None)
@@ -432,9 +471,9 @@ internal sealed partial class ZoneRunner
         // The player may have come back and left again while this reply was on its way.
         if (_departures.GetValueOrDefault(peer) == departure)
             _departures.Remove(peer);
-        if (departure.Session is not { } session)
+        if (departure.Session is not { IsOpen: true } session)
             return;
-        _ghosts.Replace(session, next, nowMs);
+        _ghosts.Replace(session.Seat, next, nowMs);
         var handoff = new Handoff { Path = PathOf(next.ToString()) };
         _sessionEnds.HandOff(
             session,
@@ -477,7 +516,7 @@ internal sealed partial class ZoneRunner
         var isRepeated = _partition.Players.WhereIs(peer)?.Number >= handoff.Number;
         var outcome =
             (fits && _sessions.Count < _sessionsMax) || isRepeated
-                ? _partition.Players.Arrive(handoff.Bytes, handoff.Number, nowMs)
+                ? _partition.Players.Arrive(handoff.Bytes, handoff.Number, handoff.AwayMs, _capacity.Admit, nowMs)
             : fits ? new CallOutcome(RefusalCode.Overloaded, "that part of the world is full", 0)
             : new CallOutcome(RefusalCode.Rejected, "another version of the game runs there", 0);
         var isAccepted = outcome.Code == RefusalCode.None;
@@ -487,6 +526,8 @@ internal sealed partial class ZoneRunner
         // A client must not keep its player out of reach by connecting late.
         if (isAccepted && !isRepeated && handoff.Name.Length > 0 && _sessions.Find(peer) is null)
             _ghosts.Show(peer, handoff.Name, _map.Here, _seating.Restore(peer), teleports: null, nowMs);
+        // Nothing may come between a bot's arrival and its body, or a reducer would move its ghost in vain.
+        _bots?.Update();
         // A ticket names a device. Without one, the client logs in as it does on joining.
         PeerId? device =
             _services.Accounts is null ? peer
@@ -530,6 +571,9 @@ internal sealed partial class ZoneRunner
         public uint Number { get; } = number;
 
         public ulong Transaction { get; } = transaction;
+
+        /// <summary>How long its player had been disconnected. A border must not renew the grace period.</summary>
+        public long AwayMs { get; init; }
 
         public bool Sending { get; set; }
 

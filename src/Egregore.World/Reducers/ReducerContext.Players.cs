@@ -254,7 +254,7 @@ public sealed partial class ReducerContext
     /// </summary>
     public bool IsLocal(PeerId player) => Db.Partition?.Owns(player) ?? true;
 
-    /// <summary>For modules: a random id for a computer player who stays in this world or zone.</summary>
+    /// <summary>For modules: a random id for a computer player who starts in this world or zone.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public PeerId NewResident()
     {

@@ -118,8 +118,8 @@ public sealed class BorderMirror
     private bool IsNewer(BorderPlayer player) =>
         _players.Moved.Find(player.Peer) is { } known
             ? player.Number > known.Number || (player.Number == known.Number && known.Zone.Length > 0)
-            // A player who never crossed a border belongs to the main world.
-            : player.Number > 0 || _map.Here != default;
+            // A player who never crossed a border belongs to the zone in which it has started.
+            : player.Number > 0 || _players.HomeOf(player.Peer) != _map.Here;
 
     /// <summary>Writes a neighbour's rows, and deletes its other rows within the scope that they cover.</summary>
     private void Replace(ReadOnlyMemory<byte> rows, ZoneId from, Func<Table, IEnumerable<object>> scope)

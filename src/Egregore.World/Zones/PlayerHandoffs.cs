@@ -73,7 +73,7 @@ public sealed class PlayerHandoffs
     {
         _transactor.Advance(nowMs);
         var moved = Moved.Find(player);
-        if (moved is not null ? moved.Zone.Length > 0 : _map.Here != default)
+        if (HomeOf(player) != _map.Here)
             return 0;
         var state = _transactor.Sessions.Find(player) ?? new SessionState(0, player);
         (Table Table, object Row)[] rows = [.. RowsOf(player), .. PlayerCalls.RowsOf(_transactor.Db, player)];
@@ -110,7 +110,16 @@ public sealed class PlayerHandoffs
     /// <param name="number">Its <see cref="Whereabouts.Number"/>.</param>
     /// <param name="nowMs">The host's clock.</param>
     /// <returns>The transaction, which has to be durable before the sender is notified, or a refusal.</returns>
-    public CallOutcome Arrive(ReadOnlyMemory<byte> handoff, uint number, long nowMs)
+    public CallOutcome Arrive(ReadOnlyMemory<byte> handoff, uint number, long nowMs) =>
+        Arrive(handoff, number, awayMs: 0, static _ => { }, nowMs);
+
+    /// <summary>Takes over a player on the host's terms.</summary>
+    /// <param name="handoff">What <see cref="Depart"/> packed.</param>
+    /// <param name="number">Its <see cref="Whereabouts.Number"/>.</param>
+    /// <param name="awayMs">How much of its grace period a dropped player has used.</param>
+    /// <param name="admit">Runs when the player's rows are here, and may reject the transaction.</param>
+    /// <param name="nowMs">The host's clock.</param>
+    internal CallOutcome Arrive(ReadOnlyMemory<byte> handoff, uint number, long awayMs, Action<PeerId> admit, long nowMs)
     {
         _transactor.Advance(nowMs);
         var reader = new PartReader(handoff.Span);
@@ -129,6 +138,7 @@ public sealed class PlayerHandoffs
         var rows = handoff[^reader.Left..];
         _transactor.Sessions.TryEndAll(state.Peer);
         state.MarkArrived(_transactor.Transaction + 1, _transactor.WorldTimeMs);
+        state.DisconnectedMs -= awayMs;
         state.RedirectedBy = redirectedBy;
         var session = new PartWriter();
         state.Write(session);
@@ -138,7 +148,11 @@ public sealed class PlayerHandoffs
                 Sender = state.Peer,
                 Session = state.Id,
                 ArgumentBytes = session.Written.Span,
-                Write = () => Unpack(rows.Span, state.Peer, number),
+                Write = () =>
+                {
+                    Unpack(rows.Span, state.Peer, number);
+                    admit(state.Peer);
+                },
             }
         );
         Invariant.Check(outcome.Code != RefusalCode.None || HomeOf(state.Peer) == _map.Here);

@@ -1,8 +1,8 @@
 namespace Egregore.World.Zones;
 
 /// <summary>
-/// The ids of computer players, which never leave their zone. Such an id names its zone, so every other zone knows
-/// where its rows are without having heard of it.
+/// The ids of computer players, which can start in any zone. Such an id names that zone, so every other zone knows
+/// where its rows have started without having heard of it.
 /// </summary>
 /// <remarks>
 /// The two halves of the id, combined by exclusive or, are <c>u32 tag | i16 x | i16 z</c>. One key in 2^32 looks like
