@@ -33,7 +33,7 @@ internal sealed class WorldSettings
             SessionsMax = IsRollback ? Math.Min(options.SessionsMax, rollbackSessionsMax) : options.SessionsMax,
         };
         SendRateHz = Math.Min(options.TickRateHz, Options.TickRateHz);
-        SpectatorsMax = HasZones ? 0 : game.SpectatorsMax;
+        SpectatorsMax = game.SpectatorsMax;
     }
 
     public Game Game { get; }
@@ -53,6 +53,7 @@ internal sealed class WorldSettings
     /// <summary>How many times per second the world sends deltas and snapshots.</summary>
     public int SendRateHz { get; }
 
+    /// <summary>Each zone admits this many.</summary>
     public int SpectatorsMax { get; }
 
     /// <summary>The name of the world, the room or the zone.</summary>

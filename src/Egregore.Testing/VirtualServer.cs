@@ -189,6 +189,9 @@ internal sealed partial class VirtualServer : IZoneTransport
     public void Send(ZoneId zone, byte[] message, ZoneCallback done) =>
         _test.Clock.After(ZoneLatencyMs, () => _test.ZoneLine(reply => Deliver(zone, message, reply), done));
 
+    public void CheckExists(ZoneId zone, Action<bool> done) =>
+        _test.Clock.After(ZoneLatencyMs, () => done(_test.Stored.Contains(zone.ToString())));
+
     /// <summary>Stops gracefully: it notifies the players, and stores the remaining transactions.</summary>
     public void Stop()
     {

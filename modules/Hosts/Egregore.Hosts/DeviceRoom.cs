@@ -167,6 +167,8 @@ internal sealed class DeviceRoom : IZoneTransport
 
     void IZoneTransport.Send(ZoneId zone, byte[] message, ZoneCallback done) => done(null, "zones need a server");
 
+    void IZoneTransport.CheckExists(ZoneId zone, Action<bool> done) => done(false);
+
     private static string Checked(string name) =>
         name.Length <= NameLengthMax && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-')
             ? name

@@ -39,7 +39,7 @@ internal sealed class EntryRules(
         if (kicks.TakeReason(peer) is { } kick && resumes)
             return (RefusalCode.Removed, kick);
         if (attempt.Kind == SeatKind.Spectator)
-            return SpectatorRefusal(peer, address, mayCreate: !IsMatch && !resumes);
+            return SpectatorRefusal(peer, address, mayCreate: !IsMatch && !resumes, nowMs);
         if (IsLockedOut(peer, nowMs))
             return (RefusalCode.RoomLocked, "This room is locked and does not accept new players.");
         if (roomSeats is not null)
@@ -61,19 +61,39 @@ internal sealed class EntryRules(
         return false;
     }
 
-    private (RefusalCode, string)? SpectatorRefusal(PeerId peer, string address, bool mayCreate)
+    private (RefusalCode, string)? SpectatorRefusal(PeerId peer, string address, bool mayCreate, long nowMs)
     {
         if (settings.SpectatorsMax == 0)
             return (RefusalCode.Rejected, "This world does not allow spectators.");
         if (IsSeated(peer))
             return (RefusalCode.Rejected, "You have a seat here. Join as a player, or leave before you watch.");
+        // Its rows cannot follow both the bot and the camera.
+        if (settings.HasZones && bots?.FindBody(peer) is not null)
+            return (RefusalCode.Rejected, "A bot keeps your seat here. Join as a player.");
         if (!mayCreate && (status.IsBlank || !room.IsCreated))
             return (RefusalCode.RoomNotFound, "Nobody has created this room yet.");
         if (room.IsSpectator(peer))
-            return null;
+            return HasJustArrived(peer) ? ArrivalRefusal(peer, address, nowMs) : null;
         var free = settings.SpectatorsMax - room.Spectators;
-        if (free <= 0)
-            return (RefusalCode.Overloaded, $"the room is full: SpectatorsMax is {settings.SpectatorsMax}");
+        return free <= 0
+            ? (RefusalCode.Overloaded, $"the room is full: SpectatorsMax is {settings.SpectatorsMax}")
+            : ShareRefusal(address, free);
+    }
+
+    private bool HasJustArrived(PeerId peer) =>
+        sessions.Find(peer) is null && transactor.Sessions.Find(peer) is { ArrivedMs: not null };
+
+    /// <summary>A spectator from another zone has its place already, but its address is known only now.</summary>
+    private (RefusalCode, string)? ArrivalRefusal(PeerId spectator, string address, long nowMs)
+    {
+        if (ShareRefusal(address, settings.SpectatorsMax - room.Spectators + 1) is not var (code, text))
+            return null;
+        departures.End(spectator, code, text, nowMs);
+        return (code, text);
+    }
+
+    private (RefusalCode, string)? ShareRefusal(string address, int free)
+    {
         var own = sessions.All.Count(other =>
             other.IsSpectator && AddressPrefix.SiteOf(address).Contains(other.Address)
         );

@@ -110,6 +110,9 @@ internal sealed class Seating(
     /// <param name="ghost">The seat that has represented its player until now, if it comes from another zone.</param>
     public void Show(Session session, GhostSeat? ghost)
     {
+        // A spectator has no body, so it cannot continue the one that its key has had as a player.
+        if (session.IsSpectator && ghost is not null)
+            RemoveGhost(ghost);
         if (!TryShow(session.Seat, ghost, session.IsThin))
             return;
         NeighbourSender.Restart(session);

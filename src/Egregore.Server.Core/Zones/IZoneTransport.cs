@@ -17,6 +17,12 @@ internal interface IZoneTransport
     /// After a failure, the zone may or may not have the message.
     /// </summary>
     void Send(ZoneId zone, byte[] message, ZoneCallback done);
+
+    /// <summary>
+    /// Finds out whether a zone has ever been opened, without opening or waking it. It must not block. After a failure,
+    /// the answer is false.
+    /// </summary>
+    void CheckExists(ZoneId zone, Action<bool> done);
 }
 
 /// <summary>The reply that another zone waits for. Only the first call counts.</summary>

@@ -99,7 +99,7 @@ internal sealed partial class ZoneRunner
         {
             _modules.ReceiveFromZone(envelope.Payload, nowMs);
         }
-        else if (_sessions.Find(envelope.Target) is { } session && _links.MayRelay(session, envelope))
+        else if (_sessions.Find(envelope.Target) is { IsSpectator: false } session && _links.MayRelay(session, envelope))
         {
             session.Connection?.Relay(envelope, envelope.Sender);
             session.Flush();
@@ -133,7 +133,9 @@ internal sealed partial class ZoneRunner
             Resume();
         }
 
-        foreach (var next in ZonesNear(_sessions.All.Select(session => session.Seat)))
+        var seats = _sessions.All.ToLookup(session => session.IsSpectator, Seat (session) => session.Seat);
+        var watched = ZonesNear(seats[true]).Where(next => _existing.Contains(next, nowMs));
+        foreach (var next in ZonesNear(seats[false]).Concat(watched))
             RequestWatch(next, isForBots: false, nowMs);
         // Bots look only at a zone whose players look back, or two zones would keep each other awake forever.
         foreach (var next in ZonesNear(Bots).Where(next => nowMs - Find(next).PlayersNearMs <= WatchedForMs))
@@ -214,7 +216,8 @@ internal sealed partial class ZoneRunner
         var latest = 0L;
         foreach (var session in _sessions.All)
         {
-            var cells = !session.IsMoving && CellOf(session.Seat) is { } cell ? _map.Outside(next, cell) : long.MaxValue;
+            var isShown = !session.IsMoving && !session.IsSpectator;
+            var cells = isShown && CellOf(session.Seat) is { } cell ? _map.Outside(next, cell) : long.MaxValue;
             if (cells > _borderCells)
                 continue;
             _borderPlayers.Add(session.Peer, session.Seat);

@@ -13,7 +13,7 @@ namespace Egregore.Server.Core.Zones;
 
 /// <summary>
 /// Runs one zone of a divided world. A player or bot that crosses a border is handed to the next zone together with its
-/// rows, and those on both sides see each other.
+/// rows, and those on both sides see each other. A spectator is handed to the zone at which it looks.
 /// </summary>
 /// <remarks>Belongs to the world's loop, except for <see cref="Receive"/>.</remarks>
 internal sealed partial class ZoneRunner
@@ -37,6 +37,12 @@ internal sealed partial class ZoneRunner
     private const int AwaitCallMs = 2_000;
     private const int AwaitLargeCallMs = 120_000;
 
+    /// <summary>
+    /// A spectator stays this long in each zone. Its client needs the time to send its camera, which starts at the spawn
+    /// point, and each handoff may wake a zone.
+    /// </summary>
+    private const int SpectatorStayMs = 2_000;
+
     // A game that writes in two zones when a player joins would redirect the player back and forth forever.
     private const int JoinRedirectsMax = 4;
     private const int JoinsCountedMs = 10_000;
@@ -53,6 +59,7 @@ internal sealed partial class ZoneRunner
     private readonly ZoneGhosts _ghosts;
     private readonly BotSeating? _bots;
     private readonly ZoneCapacity _capacity;
+    private readonly ExistingZones _existing;
     private readonly Departures _sessionEnds;
     private readonly SessionTable _sessions;
     private readonly Uploads _uploads;
@@ -113,7 +120,8 @@ internal sealed partial class ZoneRunner
         _positions = positions;
         _ghosts = ghosts;
         _bots = bots;
-        _capacity = new ZoneCapacity(transactor.Db);
+        _capacity = new ZoneCapacity(transactor.Db, settings.SpectatorsMax);
+        _existing = new ExistingZones(services.Zones);
         _sessionEnds = departures;
         _uploads = uploads;
         _modules = modules;
@@ -174,6 +182,7 @@ internal sealed partial class ZoneRunner
         session.IsMoving
         || (
             FindNextZone(session.Seat) is { } next
+            && (!session.IsSpectator || MayFollowCamera(session, next))
             && !(_partition.Players.AwaitsCall(session.Id) && _nowMs - session.OpenedMs < AwaitMsOf(session))
             && Begin(session, next)
         );
@@ -255,7 +264,7 @@ internal sealed partial class ZoneRunner
         (_transactor.Simulation.LagMs, _tickedMs) = (Load.Shedder.LagMs, nowMs);
         foreach (var session in _sessions.All)
         {
-            if (!IsLeaving(session))
+            if (!IsLeaving(session) && !session.IsSpectator)
                 Announce(session, nowMs);
         }
 
@@ -304,11 +313,18 @@ internal sealed partial class ZoneRunner
     }
 
     /// <summary>A seat's cell; null if it is not in the world.</summary>
-    private Cell? CellOf(Seat seat) => seat.Handle == 0 ? null : _partition.CellOf(seat.State);
+    private Cell? CellOf(Seat seat) => seat.Handle == 0 ? null : LastCellOf(seat);
+
+    /// <summary>Where a seat stands, or where a spectator looks.</summary>
+    private Cell? LastCellOf(Seat seat) =>
+        seat.Camera is { } camera ? Cell.Of(camera, _transactor.Definition.Motion!.IsFlat) : _partition.CellOf(seat.State);
+
+    private bool MayFollowCamera(Session spectator, ZoneId next) =>
+        _existing.Contains(next, _nowMs) && _nowMs - spectator.OpenedMs >= SpectatorStayMs;
 
     /// <summary>The zone to which a seat has to be handed off; null if it stays.</summary>
     private ZoneId? FindNextZone(Seat seat) =>
-        _partition.CellOf(seat.State) is { } cell && _map.Outside(_map.Here, cell) > HysteresisCells && !MustStay(seat.Id)
+        LastCellOf(seat) is { } cell && _map.Outside(_map.Here, cell) > HysteresisCells && !MustStay(seat.Id)
             ? _map.Of(cell)
             : null;
 
@@ -369,10 +385,12 @@ internal sealed partial class ZoneRunner
         var session = _sessions.Find(peer);
         var seat = (Seat?)_bots?.FindBody(peer) ?? session?.Seat;
         // The next zone continues from the time of the stored state.
-        if (seat is not null)
+        if (seat is { Kind: not SeatKind.Spectator })
             _positions.Store(seat);
 
         var awayMs = _transactor.WorldTimeMs - _transactor.Sessions.Find(peer)?.DisconnectedMs;
+        if (session is { IsSpectator: true })
+            StopWatching(session, nowMs);
         var transaction = _partition.Players.Depart(peer, next, nowMs);
         if (transaction == 0)
         {
@@ -387,6 +405,15 @@ internal sealed partial class ZoneRunner
         if (seat is { Avatar.RunsBot: true })
             StopBot(seat, next, nowMs);
         return true;
+    }
+
+    /// <summary>
+    /// A spectator's rows are about to leave. The game's rules of visibility would then take it for a player.
+    /// </summary>
+    private void StopWatching(Session spectator, long nowMs)
+    {
+        _seating.Hide(spectator.Seat);
+        _transactor.Sessions.Disconnected(spectator.Id, nowMs);
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using Egregore.Server.Core.Zones;
+using Egregore.Server.Rooms;
 using Egregore.World.Zones;
 
 namespace Egregore.Server.Nodes;
@@ -10,6 +11,23 @@ internal sealed class ZoneTransport(IServiceProvider services, INodes? nodes = n
 
     public void Send(ZoneId zone, byte[] message, ZoneCallback done) =>
         _ = SendAsync(zone == default ? HostedWorlds.Main : zone.ToString(), message, done);
+
+    public void CheckExists(ZoneId zone, Action<bool> done) => _ = Task.Run(() => CheckAsync(zone.ToString(), done));
+
+    private async Task CheckAsync(string world, Action<bool> done)
+    {
+        var exists = false;
+        try
+        {
+            exists = nodes is null
+                ? services.GetRequiredService<GameRooms>().Find(world, "", out _, creates: false) == RoomRefusal.None
+                : await nodes.HasJournalAsync(world, CancellationToken.None);
+        }
+        finally
+        {
+            done(exists);
+        }
+    }
 
     private async Task SendAsync(string world, byte[] message, ZoneCallback done)
     {
