@@ -15,7 +15,7 @@ internal sealed class SimulateAllCommand : Command
     };
     private readonly Option<uint?> _seeds = new("--seeds")
     {
-        Description = "The number of runs [default: 1, or as many as fit into --minutes]",
+        Description = "The number of seeds [default: 1, or as many as fit into --minutes]",
     };
     private readonly Option<double?> _minutes = new("--minutes") { Description = "Start no run after this long" };
     private readonly Option<ushort> _shrink = new("--shrink")
@@ -23,12 +23,17 @@ internal sealed class SimulateAllCommand : Command
         Description = "The runs to spend on shortening a failing script",
         DefaultValueFactory = _ => Campaign.ShrinkRunsDefault,
     };
+    private readonly Option<Features[]> _with = new("--with")
+    {
+        Description = "Skip the seeds whose games lack one of these features",
+        AllowMultipleArgumentsPerToken = true,
+    };
     private readonly Option<bool> _counts = new("--counts") { Description = "Print how often each event has happened" };
 
     public SimulateAllCommand()
         : base("all", "Random games, players and faults: whether anything crashes, is lost, leaks or hangs")
     {
-        foreach (var option in (Option[])[_seed, _seeds, _minutes, _shrink, _counts])
+        foreach (var option in (Option[])[_seed, _seeds, _minutes, _shrink, _with, _counts])
             Add(option);
         SetAction((result, cancel) => Task.FromResult(Run(result, cancel)));
     }
@@ -38,11 +43,13 @@ internal sealed class SimulateAllCommand : Command
         var minutes = result.GetValue(_minutes);
         var seeds = result.GetValue(_seeds) ?? (minutes is null ? 1 : uint.MaxValue);
         var campaign = new Campaign(result.GetValue(_shrink));
+        var wanted = (result.GetValue(_with) ?? []).Aggregate(Features.None, (all, one) => all | one);
         var clock = Stopwatch.StartNew();
         for (var i = 0u; i < seeds && clock.Elapsed.TotalMinutes < (minutes ?? double.MaxValue); i++)
         {
             cancel.ThrowIfCancellationRequested();
-            if (campaign.Play(result.GetValue(_seed) + i, cancel) is { } report)
+            var seed = result.GetValue(_seed) + i;
+            if (Script.Draw(seed).Features.Has(wanted) && campaign.Play(seed, cancel) is { } report)
                 Console.WriteLine($"{report}\n");
         }
 
