@@ -195,6 +195,15 @@ internal sealed class Seating(
             Leave(session.Seat);
     }
 
+    /// <summary>Takes a seat out of the world. Its avatar is kept for a resume.</summary>
+    public void Leave(Seat seat)
+    {
+        if (seat.Handle == 0)
+            return;
+        Hide(seat);
+        seat.Avatar?.IsPresent = false;
+    }
+
     /// <summary>Hides a seat from all viewers. Reducers can still access its state.</summary>
     public void Hide(Seat seat)
     {
@@ -272,15 +281,6 @@ internal sealed class Seating(
             MemoryMarshal.Write(_state, start);
         else if (start != _motion.Position(_state))
             _motion.Teleport(_state, start);
-    }
-
-    /// <summary>Takes a seat out of the world. Its avatar is kept for a resume.</summary>
-    private void Leave(Seat seat)
-    {
-        if (seat.Handle == 0)
-            return;
-        Hide(seat);
-        seat.Avatar?.IsPresent = false;
     }
 
     /// <summary>Its avatar stays only if another seat has taken it over.</summary>

@@ -32,8 +32,7 @@ internal sealed class ExistingZones(IZoneTransport transport)
         return false;
     }
 
-    private void LookUp(ZoneId zone) =>
-        transport.CheckExists(zone, exists =>
+    private void LookUp(ZoneId zone) => transport.CheckExists(zone, exists =>
         {
             if (exists)
                 _existing[zone] = true;

@@ -99,7 +99,10 @@ internal sealed partial class ZoneRunner
         {
             _modules.ReceiveFromZone(envelope.Payload, nowMs);
         }
-        else if (_sessions.Find(envelope.Target) is { IsSpectator: false } session && _links.MayRelay(session, envelope))
+        else if (
+            _sessions.Find(envelope.Target) is { IsSpectator: false } session
+            && _links.MayRelay(session, envelope)
+        )
         {
             session.Connection?.Relay(envelope, envelope.Sender);
             session.Flush();
@@ -154,7 +157,12 @@ internal sealed partial class ZoneRunner
         neighbour.RequestedMs = nowMs;
         _messenger.Post(
             next,
-            new ZoneMessage { Watches = true, Begins = begins, IsForBots = isForBots },
+            new ZoneMessage
+            {
+                Watches = true,
+                Begins = begins,
+                IsForBots = isForBots,
+            },
             (_, _) => { },
             (_, _) => neighbour.RequestedMs = NeverMs
         );
@@ -240,9 +248,13 @@ internal sealed partial class ZoneRunner
         return Math.Max(latest, _borderPlayers.Count);
     }
 
-    private bool HasLeft(ZonePlayer player) =>
-        !player.IsThere
-        && (_partition.Players.WhereIs(Read(player.Peer))?.Number ?? 0) == player.Number
+    /// <summary>
+    /// The ghost of a player who crosses a border stays, but its rows do not. A game that hides players needs those.
+    /// </summary>
+    private bool HasLeft(ZonePlayer player) => !player.IsThere && (_hidesPlayers || HasStayed(player));
+
+    private bool HasStayed(ZonePlayer player) =>
+        (_partition.Players.WhereIs(Read(player.Peer))?.Number ?? 0) == player.Number
         && !_departures.ContainsKey(Read(player.Peer))
         && _sessions.Find(Read(player.Peer)) is not { IsMoving: true };
 

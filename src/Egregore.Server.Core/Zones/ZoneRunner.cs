@@ -38,8 +38,8 @@ internal sealed partial class ZoneRunner
     private const int AwaitLargeCallMs = 120_000;
 
     /// <summary>
-    /// A spectator stays this long in each zone. Its client needs the time to send its camera, which starts at the spawn
-    /// point, and each handoff may wake a zone.
+    /// A spectator stays this long in each zone. Its client needs the time to send its camera, which starts at the
+    /// spawn point, and each handoff may wake a zone.
     /// </summary>
     private const int SpectatorStayMs = 2_000;
 
@@ -72,6 +72,7 @@ internal sealed partial class ZoneRunner
     private readonly int _borderCells;
     private readonly int _sessionsMax;
     private readonly bool _announces;
+    private readonly bool _hidesPlayers;
     private readonly long _startedMs;
     private readonly ILogger _log;
     private readonly ConcurrentQueue<(ZoneMessage Message, PendingReply Done)> _inbox = new();
@@ -133,6 +134,7 @@ internal sealed partial class ZoneRunner
         _sightCells = (int)Math.Ceiling((double)settings.Game.SightRange / CellUnits) + HysteresisCells + 1;
         _sessionsMax = options.SessionsMax;
         _announces = options.HelloTimeoutMs >= HelloTimeoutMsMin;
+        _hidesPlayers = settings.Game.ActiveVisibility is not null;
         _updateNeighbours = UpdateNeighbours;
         _log = log;
         _messenger = new ZoneMessenger(settings.Definition, zone, services.Zones, loop.Wake);
@@ -317,7 +319,9 @@ internal sealed partial class ZoneRunner
 
     /// <summary>Where a seat stands, or where a spectator looks.</summary>
     private Cell? LastCellOf(Seat seat) =>
-        seat.Camera is { } camera ? Cell.Of(camera, _transactor.Definition.Motion!.IsFlat) : _partition.CellOf(seat.State);
+        seat.Camera is { } camera
+            ? Cell.Of(camera, _transactor.Definition.Motion!.IsFlat)
+            : _partition.CellOf(seat.State);
 
     private bool MayFollowCamera(Session spectator, ZoneId next) =>
         _existing.Contains(next, _nowMs) && _nowMs - spectator.OpenedMs >= SpectatorStayMs;
@@ -401,7 +405,14 @@ internal sealed partial class ZoneRunner
 
         session?.IsMoving = true;
         var number = _partition.Players.WhereIs(peer)!.Value.Number;
-        _departures[peer] = new Departure(session, number, transaction) { AwayMs = awayMs ?? 0 };
+        _departures[peer] = new Departure(session, number, transaction)
+        {
+            Name = session is { IsSpectator: false, Seat.Handle: not 0 } ? session.Name : "",
+            AwayMs = awayMs ?? 0,
+        };
+        // Without the seat's rows, the game's rule cannot tell whom it may see, or who may see it.
+        if (_hidesPlayers && seat is not null)
+            _seating.Leave(seat);
         if (seat is { Avatar.RunsBot: true })
             StopBot(seat, next, nowMs);
         return true;
@@ -450,7 +461,7 @@ internal sealed partial class ZoneRunner
             Number = whereabouts.Number,
             Bytes = whereabouts.Handoff,
             Device = departure.Session?.Login is { } login ? Write(login.Device) : null,
-            Name = departure.Session is { Seat.Handle: not 0 } session ? session.Name : "",
+            Name = departure.Name,
             AwayMs = departure.AwayMs,
         };
         _messenger.Post(
@@ -598,6 +609,9 @@ internal sealed partial class ZoneRunner
         public uint Number { get; } = number;
 
         public ulong Transaction { get; } = transaction;
+
+        /// <summary>Empty unless the player has a body that waits for its client in the next zone.</summary>
+        public string Name { get; init; } = "";
 
         /// <summary>How long its player had been disconnected. A border must not renew the grace period.</summary>
         public long AwayMs { get; init; }

@@ -119,7 +119,13 @@ public sealed class PlayerHandoffs
     /// <param name="awayMs">How much of its grace period a dropped player has used.</param>
     /// <param name="admit">Runs when the player's rows are here, and may reject the transaction.</param>
     /// <param name="nowMs">The host's clock.</param>
-    internal CallOutcome Arrive(ReadOnlyMemory<byte> handoff, uint number, long awayMs, Action<PeerId> admit, long nowMs)
+    internal CallOutcome Arrive(
+        ReadOnlyMemory<byte> handoff,
+        uint number,
+        long awayMs,
+        Action<PeerId> admit,
+        long nowMs
+    )
     {
         _transactor.Advance(nowMs);
         var reader = new PartReader(handoff.Span);
