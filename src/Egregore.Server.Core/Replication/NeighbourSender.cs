@@ -124,6 +124,9 @@ internal sealed class NeighbourSender(
         return _interest.UpdateRelevance(session.Seat.Handle);
     }
 
+    private bool IsBotOfNeighbour(Seat seat) =>
+        seat.Kind == SeatKind.Ghost && BotSeats.Find(transactor.Db, seat.Id) is { IsStandIn: false };
+
     private int IntervalMsOf(Session session, State state)
     {
         if (bodies.MustCheckVisibility || _interest.RelevantCount(session.Seat.Handle) == 0)
@@ -188,7 +191,7 @@ internal sealed class NeighbourSender(
             X = x,
             Y = y,
             Z = z,
-            IsBot = seat.Kind == SeatKind.Bot,
+            IsBot = seat.Kind == SeatKind.Bot || IsBotOfNeighbour(seat),
             IsThin = client is { IsThin: true } or { IsLocalPlayer: true },
             IgnoresInputs = client is { Prediction: not PredictionLevel.Full },
             RefusesLinks = client is { IsLocalPlayer: false } && !links.Allows(client),
