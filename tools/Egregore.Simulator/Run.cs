@@ -68,7 +68,7 @@ internal sealed class Run
         );
         if (server.HasRefusedHandoffs)
             _log.Count("runs with a refused handoff");
-        _log.Fail(_stage.Ledger.Check(server) ?? ArchiveChecker.Check(server));
+        _log.Fail(_stage.Ledger.Check(server) ?? ArchiveChecker.Check(server) ?? server.FindDistantZone());
         if (_log.Failure is not null)
             return;
         _log.Tell("(the last kill)");

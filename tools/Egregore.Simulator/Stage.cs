@@ -68,6 +68,8 @@ internal sealed class Stage
             device.ReportObservations();
             device.Draw();
         }
+
+        CountCrossings();
     }
 
     /// <summary>Repairs the machine and all lines. Attackers go away, and players stand still.</summary>
@@ -88,6 +90,21 @@ internal sealed class Stage
         Newcomer.Join(Features.Has(Features.Rollback) ? "fresh" : "", isSpectator: false, new DeterministicRandom(0));
         foreach (var device in HonestDevices.Where(device => device.IsPlaying).Append(Newcomer))
             device.Probe();
+    }
+
+    private void CountCrossings()
+    {
+        foreach (var world in World.Server?.Running.Where(world => world.Settings.HasZones) ?? [])
+        {
+            var db = world.Transactor.Db;
+            foreach (var seat in world.Transactor.Zone!.Players.Known.Where(seat => BotSeats.IsLocal(db, seat)))
+            {
+                if (world.Parts.Room.IsSpectator(seat))
+                    Log.Count("waits with a spectator from another zone");
+                if (BotSeats.Find(db, seat) is { } bot)
+                    Log.Count($"waits with a {(bot.IsStandIn ? "stand-in" : "bot")} from another zone");
+            }
+        }
     }
 
     /// <summary>A player's name in the story.</summary>

@@ -29,7 +29,10 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
         world.Transactor.Zone is { } zone
         && zone.CellOf(world.Transactor.Simulation.Avatars.Find(player)) is { } cell
         && zone.Map.Outside(zone.Map.Here, cell) > 1
-        && ServerRows.In<Mischief.Keepsake>(world.Transactor.Db).Any(keepsake => keepsake.Player == player);
+        && HasKeepsake(world, player);
+
+    private static bool HasKeepsake(WorldAuthority world, PeerId player) =>
+        ServerRows.In<Mischief.Keepsake>(world.Transactor.Db).Any(keepsake => keepsake.Player == player);
 
     private static (string, string)? Compare<TRow>(
         IEnumerable<TRow> seen,
@@ -87,10 +90,28 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
             return ("a call is never answered", "");
         if ((isSpectator && features.Has(Features.DelayedSpectators)) || IsStranded(world, device.Id))
             return null;
+        if (isSpectator && FindCameraZone(player, world) is { } zone)
+            return MayStay(device, world, zone) ? null : ("a spectator is not in the zone of its camera", zone);
         return FindWrongRow(device, player, world)
             ?? FindWrongLeaderboard(device)
-            ?? (isSpectator ? null : FindWrongPosition(device, player, world));
+            ?? (isSpectator ? null : FindWrongPosition(device, player, world))
+            ?? FindWrongNeighbour(device, player, world);
     }
+
+    /// <summary>The name of the zone to which a spectator's camera has moved; null if it is still here.</summary>
+    private static string? FindCameraZone(TestPlayer spectator, WorldAuthority world)
+    {
+        var cell = Cell.Of(spectator.Position, world.Settings.Motion.IsFlat);
+        if (world.Transactor.Zone?.Map is not { } map || map.Outside(map.Here, cell) <= 1)
+            return null;
+        return map.Of(cell) == default ? "" : map.Of(cell).ToString();
+    }
+
+    /// <summary>Whether the zone that a spectator looks at does not exist, is full, or refuses its rows.</summary>
+    private bool MayStay(HonestDevice spectator, WorldAuthority world, string zone) =>
+        !test.Stored.Contains(zone)
+        || test.World(zone).Parts.Room.Spectators >= world.Settings.SpectatorsMax
+        || HasKeepsake(world, spectator.Id);
 
     private (string, string)? FindWrongLeaderboard(HonestDevice device)
     {
@@ -181,8 +202,7 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
         bool IsNeighbour(PeerId other) => player.ClientCore.FindNeighbour(other) is not null;
 
         bool IsNear(Position at) =>
-            !player.ClientCore.IsSpectator
-            && (!features.Has(Features.Motion) || player.Position.DistanceTo(at) < Economy.PileRange - RangeMargin);
+            !features.Has(Features.Motion) || player.Position.DistanceTo(at) < Economy.PileRange - RangeMargin;
     }
 
     private (string, string)? FindWrongPosition(HonestDevice device, TestPlayer player, WorldAuthority world)
@@ -192,6 +212,14 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
         var own = test.PositionOf(device.Id, device.WorldName);
         if (own is not { } here || player.Position.DistanceTo(here) > PositionErrorMax)
             return ("a client is not where its server has it", $"at {player.Position} instead of {own}");
+        return null;
+    }
+
+    private (string, string)? FindWrongNeighbour(HonestDevice device, TestPlayer player, WorldAuthority world)
+    {
+        if (!features.Has(Features.Motion))
+            return null;
+        var here = player.Position;
         foreach (var (name, home) in server.Worlds.Where(one => ServerRows.RoomOf(one.Name) == device.Room))
         {
             var others = home.Sessions.All.Where(one => one is { IsSpectator: false, Connection: not null });
@@ -203,6 +231,16 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
                     return ("a client does not see a player near it", $"{other} at {there}, from {here}");
                 if (seen?.DistanceTo(there) > PositionErrorMax)
                     return ("a client sees a player in the wrong place", $"{other} at {seen} instead of {there}");
+            }
+
+            // Bots never stand still, so only their presence is compared.
+            foreach (
+                var bot in (home.Parts.Bots?.Bodies ?? []).Select(body => body.Id).Where(bot => !device.IsOwn(bot))
+            )
+            {
+                var there = test.PositionOf(bot, name).GetValueOrDefault();
+                if (player.PositionOf(bot) is null && IsInSight(here, bot, there) && !IsStranded(home, bot))
+                    return ("a client does not see a bot near it", $"{bot} at {there}, from {here}");
             }
         }
 

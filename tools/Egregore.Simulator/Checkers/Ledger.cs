@@ -69,6 +69,8 @@ internal sealed class Ledger(RunLog log)
         CheckHomes(server, (Economy.Purse purse) => purse.Player)
         ?? CheckHomes(server, (Economy.Receipt receipt) => receipt.Token)
         ?? CheckHomes(server, (Economy.Pile pile) => pile.Token)
+        ?? CheckHomes(server, (KeptBot bot) => bot.Player)
+        ?? CheckHomes(server, (KeptSpectator spectator) => spectator.Player)
         ?? CheckReceipts(server)
         ?? CheckCoins(server);
 

@@ -9,6 +9,8 @@ namespace Egregore.Simulator.Checkers;
 /// <summary>Reads the server's state for the checkers. It opens every world that has a journal.</summary>
 internal sealed class ServerRows(TestWorld test)
 {
+    private readonly Dictionary<string, ulong> _checkedTransactions = [];
+
     /// <summary>All but the rooms whose load has failed, which nobody can join.</summary>
     public IEnumerable<(string Name, WorldAuthority World)> Worlds =>
         test.Stored.Select(name => (name, world: test.World(name))).Where(one => !one.world.Parts.Room.AwaitsLoad);
@@ -68,17 +70,39 @@ internal sealed class ServerRows(TestWorld test)
             .Select(name => new Failure(Property.Liveness, "a world does not open again", $"'{name}'"))
             .FirstOrDefault();
 
+    /// <summary>Players open the zones of the map, and those next to them. Attackers' cameras go anywhere.</summary>
+    public Failure? FindDistantZone() =>
+        test
+            .Stored.Where(name =>
+                ZoneId.TryParse(name, out var zone) && zone is not { X: >= 0 and <= 2, Z: >= 0 and <= 2 }
+            )
+            .Select(name => new Failure(Property.Limits, "a zone beyond the map was opened", $"'{name}'"))
+            .FirstOrDefault();
+
     public Failure? FindPlayerInTransit() =>
         Worlds
             .Where(one => one.World.Transactor.Zone?.Players.InTransit.Any() == true)
             .Select(one => new Failure(Property.Liveness, "a handoff never ends", $"from '{one.Name}'"))
             .FirstOrDefault();
 
-    public Failure? FindUnstoredTransaction() =>
-        Worlds
-            .Where(one => one.World.Transactor.DurableTransaction < one.World.Transactor.Transaction)
-            .Select(one => new Failure(Property.Liveness, "a transaction is never stored", $"in '{one.Name}'"))
-            .FirstOrDefault();
+    /// <summary>
+    /// A zone that copies a walking bot's rows always has a transaction in flight, so it may lag by one check.
+    /// </summary>
+    public Failure? FindUnstoredTransaction()
+    {
+        Failure? failure = null;
+        foreach (var (name, world) in Worlds)
+        {
+            var newest = world.Transactor.Transaction;
+            var mayLag = world.Settings.HasZones && world.Parts.Bots is not null;
+            var due = mayLag ? Math.Min(newest, _checkedTransactions.GetValueOrDefault(name, newest)) : newest;
+            _checkedTransactions[name] = newest;
+            if (world.Transactor.DurableTransaction < due)
+                failure ??= new Failure(Property.Liveness, "a transaction is never stored", $"in '{name}'");
+        }
+
+        return failure;
+    }
 
     private static Table? TableOf<TRow>(Database db) =>
         db.Tables.ToArray().FirstOrDefault(table => table.GetType().GenericTypeArguments[0] == typeof(TRow));

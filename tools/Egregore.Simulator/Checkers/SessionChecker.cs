@@ -14,6 +14,12 @@ internal static class SessionChecker
                 return new(Property.Durability, problem, $"{visitor} in '{name}'");
         }
 
+        var bodies = worlds.SelectMany(one => (one.Value.Parts.Bots?.Bodies ?? []).Select(bot => (one.Key, bot.Id)));
+        var bots = server
+            .Owned<KeptBot>()
+            .Where(one => worlds[one.World].Sessions.Find(IdOf(one.Row)) is not { IsSpectator: false });
+        if (!bodies.ToHashSet().SetEquals(bots.Select(one => (one.World, IdOf(one.Row)))))
+            return new(Property.Durability, "the bots' bodies are not where their rows are", string.Join('\n', bots));
         if (server.Owned<Radio.Founding>().Find(one => one.Row.Runs > 1) is { World: { } founded })
             return new(Property.Durability, "a world was created twice", $"'{founded}'");
         return server
@@ -22,6 +28,8 @@ internal static class SessionChecker
             .Select(one => new Failure(Property.Durability, "a match has ended twice", $"'{one.World}'"))
             .FirstOrDefault();
     }
+
+    private static PeerId IdOf(KeptBot bot) => Presence.IdOf(bot.Id);
 
     private static string? FindProblem(WorldAuthority world, Visits.Visitor visitor)
     {

@@ -98,7 +98,7 @@ internal sealed partial class MatrixGame : Game
             .. With(Features.FastRows, new Sparks()),
             .. With(Features.SharedTables, new Bank()),
             .. With(Features.Rooms, new Referee()),
-            .. With(Features.Bots, new Robots()),
+            .. With(Features.Bots, new Robots { CrossBorders = Has(Features.Zones) }),
             .. With(Features.Physics, new Crates()),
             .. With(Features.Npcs, new Traders()),
             .. With(Features.Effects, new Post()),

@@ -199,6 +199,9 @@ internal sealed partial class Robots : GameSystem
 {
     private const int BotsMax = 3;
 
+    /// <summary>Whether most bots walk far enough to change their zone, again and again.</summary>
+    public bool CrossBorders { get; init; }
+
     /// <summary>Such a seat gets <c>OnLeave</c> once more when its bot is removed.</summary>
     public static bool KeepsSeatOf(PeerId player) => player.High % 2 == 0;
 
@@ -209,15 +212,22 @@ internal sealed partial class Robots : GameSystem
     }
 
     [Bot]
-    private static TopDownInput? Think(ReducerContext ctx, PeerId seat) =>
-        new TopDownInput((sbyte)(ctx.WorldTimeMs / 1_000 % 2 == 0 ? 40 : -40), 0);
+    private TopDownInput? Think(ReducerContext ctx, PeerId seat)
+    {
+        if (!CrossBorders || seat.Low % 4 == 1)
+            return new TopDownInput((sbyte)(ctx.WorldTimeMs / 1_000 % 2 == 0 ? 40 : -40), 0);
+        var goal = MatrixGame.Border + (ctx.WorldTimeMs / 4_000 % 2 == 0 ? 30 : -30);
+        return new TopDownInput((sbyte)Math.Clamp((goal - ctx.Here.X) * 32, -127, 127), 0);
+    }
 
     [Reducer]
     private static void Hire(ReducerContext ctx, long token)
     {
         Economy.Record(ctx, token);
-        if (ctx.Bots().Length < BotsMax)
-            ctx.AddBot("Rex");
+        if (ctx.Bots().Length >= BotsMax)
+            return;
+        var bot = ctx.AddBot("Rex");
+        Timers.Open(ctx, bot, token, coins: 3, Timers.Calls.Repay(bot, token), delayMs: 5_000);
     }
 
     [Reducer]

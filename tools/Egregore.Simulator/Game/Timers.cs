@@ -17,11 +17,14 @@ internal sealed partial class Timers : GameSystem
     [Table(Range = Economy.PileRange)]
     public partial record Tree([Key] long Token, [Cell] Position At, int Runs);
 
-    public static void Open(ReducerContext ctx, long token, int coins, ReducerCall close, int delayMs)
+    public static void Open(ReducerContext ctx, long token, int coins, ReducerCall close, int delayMs) =>
+        Open(ctx, ctx.Sender, token, coins, close, delayMs);
+
+    public static void Open(ReducerContext ctx, PeerId player, long token, int coins, ReducerCall close, int delayMs)
     {
         var timer = ctx.Schedule(close, ctx.WorldTimeMs + delayMs);
-        Economy.Pay(ctx.Sender, -coins);
-        Deposits.Insert(new Deposit(token, ctx.Sender, coins, timer.AtMs, timer.Number, Runs: 0));
+        Economy.Pay(player, -coins);
+        Deposits.Insert(new Deposit(token, player, coins, timer.AtMs, timer.Number, Runs: 0));
     }
 
     /// <returns>The coins that the deposit has held; 0 if the call does not run where the deposit is.</returns>
