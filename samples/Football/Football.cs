@@ -18,7 +18,7 @@ public partial class Football : Game
     public override int PlayersMax => Seating.Seats;
     public override int LocalPlayersMax => 4;
     public override int SpectatorsMax => 8;
-    public override int ReplaySeconds => 900;
+    public override int ReplaySeconds => IsReplicated ? 0 : 900;
     public override int? RoomKeepMinutes => 60;
 
     // Teammates can talk to each other.

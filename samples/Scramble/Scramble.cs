@@ -14,7 +14,7 @@ public partial class Scramble : Game
     public bool IsReplicated { get; init; }
 
     public override int PlayersMax => Entrants.Seats;
-    public override int ReplaySeconds => 60;
+    public override int ReplaySeconds => IsReplicated ? 0 : 60;
     public override IReadOnlyList<Module> Modules => [new PhysicsModule()];
 
     protected override Netcode Netcode => IsReplicated ? Netcode.Replicated : Netcode.Rollback;

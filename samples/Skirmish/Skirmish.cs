@@ -39,7 +39,7 @@ public sealed partial class Skirmish : Game
 
     public override int PlayersMax => Teams.Seats;
     public override int? RoomKeepMinutes => 0;
-    public override int ReplaySeconds => 60;
+    public override int ReplaySeconds => IsReplicated ? 0 : 60;
 
     public override IReadOnlyList<Module> Modules => [new PhysicsModule(), Workshop.Maps, Workshop.Weapons];
 

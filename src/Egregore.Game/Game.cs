@@ -78,7 +78,7 @@ public abstract partial class Game : GameSystem
 
     /// <summary>
     /// How much of its match a rollback room keeps for replays, 0 to 86,400 seconds, but never more than 1 MiB. Every
-    /// player and spectator of the room can fetch it. Default 0: no replays.
+    /// player and spectator of the room can fetch it. Default 0: no replays. With replication, it must be 0.
     /// </summary>
     public virtual int ReplaySeconds => 0;
 
@@ -175,7 +175,10 @@ public abstract partial class Game : GameSystem
             Outages.Register(world, Hooks.OnOutage);
         }
 
-        AreaHooks.Register(world, Areas, Hooks.OnCross);
+        var areas = Areas;
+        if (areas.Count > 0 && (_motion ??= Motion) is Still)
+            throw new InvalidOperationException("Areas need a Motion, since nobody enters them without one.");
+        AreaHooks.Register(world, areas, Hooks.OnCross);
         world.PredictedCodeHash = HashPredictedCode(Netcode == Netcode.Rollback);
         if (Netcode == Netcode.Rollback)
         {

@@ -31,11 +31,11 @@ internal static class GameBounds
                 }
             );
         }
-        catch (ArgumentException error)
+        catch (Exception error) when (error is ArgumentException or InvalidOperationException)
         {
             throw new EgregoreEnvironmentException($"The game {game.Name} cannot start: {error.Message}", error);
         }
-        if ((ProblemOf(game) ?? ProblemOf(definition) ?? DelayProblemOf(game, definition)) is { } problem)
+        if ((ProblemOf(game) ?? ProblemOf(definition) ?? ReplayProblemOf(game, definition)) is { } problem)
             throw new EgregoreEnvironmentException($"The game {game.Name} cannot start: {problem}.");
         return definition;
     }
@@ -43,21 +43,33 @@ internal static class GameBounds
     // A closed match knows its members by their stored names.
     private static string? ProblemOf(Game game) =>
         Range(game.PlayersMax, 0, StoredNames.NamesMax, nameof(game.PlayersMax))
-        ?? LocalPlayersProblemOf(game)
+        ?? (game.ZoneCells > 0 ? ZonesProblemOf(game) : null)
+        ?? Range(game.LocalPlayersMax, 1, ProtocolLimits.SeatsMax, nameof(game.LocalPlayersMax))
         ?? Range(game.SpectatorsMax, 0, 1_000, nameof(game.SpectatorsMax))
         ?? Range(game.GraceSeconds ?? 0, 0, 3_600, nameof(game.GraceSeconds))
         ?? Range(game.RoomKeepMinutes ?? 0, 0, int.MaxValue, nameof(game.RoomKeepMinutes))
         ?? Range(game.RoomIdleSeconds ?? 10, 10, 86_400, nameof(game.RoomIdleSeconds))
-        ?? Range(game.SaveSlots, 0, game.ZoneCells > 0 ? 0 : 100, nameof(game.SaveSlots))
+        ?? Range(game.SaveSlots, 0, 100, nameof(game.SaveSlots))
         ?? Range(game.SaveBytesMax, 16 << 10, 16 << 20, nameof(game.SaveBytesMax))
         ?? Range(game.SightRange, 1, 96, nameof(game.SightRange))
         ?? Range(game.SmoothDelayMs, 0, 5_000, nameof(game.SmoothDelayMs))
         ?? Range(game.StoredPositionsMax, 1, 1_000_000, nameof(game.StoredPositionsMax));
 
-    private static string? LocalPlayersProblemOf(Game game) =>
-        game is { LocalPlayersMax: > 1, ZoneCells: > 0 }
-            ? "the players of one device cannot be in different zones. Remove LocalPlayersMax or ZoneCells"
-            : Range(game.LocalPlayersMax, 1, ProtocolLimits.SeatsMax, nameof(game.LocalPlayersMax));
+    private static string? ZonesProblemOf(Game game) =>
+        game switch
+        {
+            { LocalPlayersMax: > 1 } =>
+                "the players of one device cannot be in different zones. Remove LocalPlayersMax or ZoneCells",
+            { SaveSlots: > 0 } => "a save holds one world, and not several zones. Remove SaveSlots or ZoneCells",
+            { PlayersMax: 0 } =>
+                "zones run as rooms do, which a PlayersMax of 0 turns off. Remove PlayersMax or ZoneCells",
+            _ => null,
+        };
+
+    private static string? ReplayProblemOf(Game game, WorldDefinition definition) =>
+        game.ReplaySeconds != 0 && !definition.IsRollback
+            ? "only Netcode.Rollback records replays. Remove ReplaySeconds, or return 0 under Netcode.Replicated"
+            : DelayProblemOf(game, definition);
 
     private static string? DelayProblemOf(Game game, WorldDefinition definition) =>
         game.SpectatorDelaySeconds is var delay
