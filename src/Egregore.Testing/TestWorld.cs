@@ -313,10 +313,11 @@ public partial class TestWorld
         EcdsaP256 key,
         Game? game = null,
         long clockAheadMs = 0,
-        TestPlayer.Entry entry = default
+        TestPlayer.Entry entry = default,
+        string? address = null
     )
     {
-        var client = NewClient(key, room);
+        var client = NewClient(key, room, address);
         (client.Network, client.ClockAheadMs) = (network ?? NextNetwork(), clockAheadMs);
         var player = new TestPlayer(this, client, game ?? NewGame(), name, room, entry);
         _players.Add(player);
@@ -324,9 +325,9 @@ public partial class TestWorld
     }
 
     /// <summary>Adds a host to the network. The caller supplies its client core and runs its frames.</summary>
-    internal VirtualClient NewClient(EcdsaP256 key, string room)
+    internal VirtualClient NewClient(EcdsaP256 key, string room, string? address = null)
     {
-        var client = new VirtualClient(this, key, room, NextAddress());
+        var client = new VirtualClient(this, key, room, address ?? NextAddress());
         return _clients[(PeerId.FromPublicKey(client.PlayerKey), room)] = client;
     }
 

@@ -68,6 +68,11 @@ public sealed class ZoneTests
         // A newcomer that asks for a zone by its name is admitted, too.
         await using var cay = await server.JoinAsync("Cay", new GameClientOptions { Room = "z-1-0" });
         Assert.True(cay.IsLive);
+
+        // A spectator is handed to the zone at which it looks.
+        await using var sam = await server.JoinAsync("Sam", new GameClientOptions { Spectate = true });
+        sam.LookAt(Position.At(300, 8));
+        await GameServer.UntilAsync(() => again.Spectators.Contains(sam.Self) && Flags(sam).Contains(4), [again, sam]);
     }
 
     [Fact]

@@ -22,6 +22,8 @@ internal sealed partial class Frontier : Game
 
     public override int ZoneCells => 32;
 
+    public override int SpectatorsMax => 1;
+
     protected override IMotion Motion =>
         new TopDown
         {
