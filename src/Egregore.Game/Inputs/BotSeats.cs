@@ -110,8 +110,7 @@ public static class BotSeats
     internal static KeptBot? Find(Database db, PeerId seat) => db.Definition.Bot is null ? null : Rows(db).Find(seat);
 
     /// <summary>False for a seat of a neighbouring zone, whose row here is a copy.</summary>
-    internal static bool IsLocal(Database db, PeerId seat) =>
-        db.Definition.ZoneCells == 0 || db.IsPlayerLocal?.Invoke(seat) != false;
+    internal static bool IsLocal(Database db, PeerId seat) => db.Partition?.Owns(seat) ?? true;
 
     internal static void Register(WorldBuilder world, IMotion motion, GameSystem.Sequence hooks)
     {

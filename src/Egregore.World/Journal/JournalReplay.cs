@@ -109,7 +109,8 @@ public static class JournalReplay
         {
             _simulation = new Simulation(new Database(start.Definition), new TransactorOptions());
             Db.CopyFrom(start);
-            if (Db.Definition.ZoneCells > 0)
+            // The rooms of a game with zones are whole worlds.
+            if (Db.Definition is { ZoneCells: > 0, Options.Room.Length: 0 })
                 Db.Partition = new ReplayedPartition(Db);
             // These calls have succeeded once. Allocations vary with the JIT, and steps with the state of caches.
             var budget = Db.Meter.Budget;
