@@ -12,7 +12,7 @@ const NEWEST = 10;
 /** A probe counts as lost after two round trips and this long, until its answer arrives. */
 const TIMEOUT_MS = 500;
 
-const Heartbeat = wire.message({ id: 'uint', sent: null, replyTo: 'uint' });
+const Heartbeat = wire.message({ id: 'uint', replyTo: 'uint' });
 
 export interface Probe {
   readonly id: number;
