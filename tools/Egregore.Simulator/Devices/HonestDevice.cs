@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using Egregore.Protocol;
 using Egregore.Simulator.Checkers;
 using Egregore.Testing;
-using Egregore.World;
 using Egregore.World.Journal;
 
 namespace Egregore.Simulator.Devices;
@@ -184,6 +183,7 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
     {
         HasSettled = true;
         Network = new();
+        Player?.IsOffline = false;
         if (Player?.ClientCore.ServerRefusal?.Code == RefusalCode.VersionMismatch)
             Join(Room, IsSpectator, new DeterministicRandom(0));
         if (!IsIn || IsSpectator || !features.Has(Features.Motion))
