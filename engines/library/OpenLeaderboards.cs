@@ -1,4 +1,3 @@
-using Egregore.Client.Core;
 using Egregore.Client;
 
 namespace Egregore.Interop;

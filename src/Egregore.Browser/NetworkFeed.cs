@@ -4,7 +4,6 @@ using Egregore.Browser.Format;
 using Egregore.Client.Core;
 using Egregore.Client.Core.Mesh;
 using Egregore.Protocol;
-using Egregore.World;
 using Egregore.World.Rollback;
 
 namespace Egregore.Browser;

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Egregore.Browser.Format;
 using Egregore.Client.Core;
-using Egregore.World;
 
 namespace Egregore.Browser;
 

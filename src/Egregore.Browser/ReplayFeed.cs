@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Egregore.Browser.Format;
 using Egregore.Client.Core;
-using Egregore.Protocol;
 using Egregore.World.Rollback;
 
 namespace Egregore.Browser;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using Egregore.Server;
-using Egregore.World;
 
 namespace Egregore.Cli;
 

@@ -1,5 +1,3 @@
-using Egregore.Server;
-
 namespace Egregore.Cli;
 
 /// <summary>A folder that a command creates. It must be empty, so that a typo cannot overwrite the game.</summary>

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Egregore.Protocol;
-using Egregore.World;
 
 namespace Egregore.Client.Core;
 

@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore.Client;
 
 /// <summary>A player, as it should be drawn in the current frame.</summary>

@@ -1,10 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using Egregore.Protocol;
 using Egregore.Server.Core;
-using Egregore.Server.Core.Effects;
-using Egregore.Server.Core.Matchmaking;
-using Egregore.Server.Core.Replication;
-using Egregore.Server.Core.Shared;
 using Egregore.Server.Core.Zones;
 using static Egregore.Server.Core.OptionBounds;
 

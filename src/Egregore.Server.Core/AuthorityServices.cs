@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Server.Core.Effects;
 using Egregore.Server.Core.Identity;
 using Egregore.Server.Core.Immunity;
@@ -7,7 +6,6 @@ using Egregore.Server.Core.Routing;
 using Egregore.Server.Core.Sessions;
 using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Core.Zones;
-using Egregore.World;
 using Egregore.World.Journal;
 
 namespace Egregore.Server.Core;

@@ -4,7 +4,6 @@ using Egregore.Protocol;
 using Egregore.Server.Core.Routing;
 using Egregore.Server.Core.Sessions;
 using Egregore.Server.Core.Telemetry;
-using Egregore.World;
 
 namespace Egregore.Server.Core;
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using Egregore.Server.Access;
-using Egregore.Server.Api;
 using Egregore.Server.Core.Faults;
 using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Hosting;

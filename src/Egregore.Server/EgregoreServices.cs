@@ -20,7 +20,6 @@ using Egregore.Server.Security;
 using Egregore.Server.Sockets;
 using Egregore.Server.Takeovers;
 using Egregore.Server.Telemetry;
-using Egregore.World;
 using Egregore.World.Journal;
 using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.AspNetCore.ResponseCompression;

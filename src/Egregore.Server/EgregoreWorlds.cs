@@ -4,7 +4,6 @@ using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;
 using Egregore.Server.Operations;
 using Egregore.Server.Rooms;
-using Egregore.World;
 
 namespace Egregore.Server;
 

@@ -3,7 +3,6 @@ using System.Reflection;
 using System.Runtime.Loader;
 using Egregore.Modules;
 using Egregore.Server.Core;
-using Egregore.World;
 
 namespace Egregore.Server;
 

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using System.Net;
 using Egregore.Server.Access;
-using Egregore.Server.Core;
 using Egregore.Server.Options;
 using Egregore.Server.Pages;
 using Egregore.Server.Security;

@@ -1,6 +1,5 @@
 using Egregore.Protocol;
 using Egregore.Server.Core;
-using Egregore.World;
 
 namespace Egregore.Testing;
 

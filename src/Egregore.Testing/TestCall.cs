@@ -1,5 +1,4 @@
 using Egregore.Protocol;
-using Egregore.World;
 
 namespace Egregore.Testing;
 

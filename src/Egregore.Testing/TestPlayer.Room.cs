@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore.Testing;
 
 // Chat and notices.

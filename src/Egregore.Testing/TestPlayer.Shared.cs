@@ -1,5 +1,4 @@
 using Egregore.Client;
-using Egregore.Client.Core;
 
 namespace Egregore.Testing;
 

@@ -1,5 +1,4 @@
 using Egregore.Server;
-using Egregore.Server.Core;
 
 namespace Egregore.Testing;
 

@@ -1,6 +1,5 @@
 using Egregore.Protocol;
 using Egregore.Server.Core.Tests.Support;
-using Egregore.Testing;
 
 namespace Egregore.Server.Core.Tests;
 

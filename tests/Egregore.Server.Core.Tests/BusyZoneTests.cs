@@ -4,7 +4,6 @@ using Egregore.Server.Core.Tests.Support;
 using Egregore.Server.Core.Zones;
 using Egregore.Testing;
 using Egregore.World;
-using Egregore.World.Zones;
 
 namespace Egregore.Server.Core.Tests;
 

@@ -3,8 +3,6 @@ using Egregore.Judges;
 using Egregore.Protocol;
 using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.World;
-using Egregore.World.Immunity;
 
 namespace Egregore.Server.Core.Tests;
 

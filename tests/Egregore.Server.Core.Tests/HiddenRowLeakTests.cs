@@ -3,7 +3,6 @@ using Egregore.Protocol;
 using Egregore.Server.Core.Tests.Replication;
 using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.World;
 using static Egregore.Server.Core.Tests.Support.Spies;
 
 namespace Egregore.Server.Core.Tests;

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Egregore.Internal;
 using Egregore.Protocol;
-using Egregore.Server.Core.Tests.Movement;
 using Egregore.Server.Core.Tests.Rollback;
 using Egregore.Testing;
 using Egregore.World;

@@ -1,5 +1,4 @@
 using Egregore.Client;
-using Egregore.Client.Core;
 using Egregore.Protocol;
 using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;

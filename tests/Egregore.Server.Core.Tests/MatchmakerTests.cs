@@ -2,7 +2,6 @@ using Egregore.Protocol;
 using Egregore.Server.Core.Loop;
 using Egregore.Server.Core.Matchmaking;
 using Egregore.Server.Core.Sessions;
-using Egregore.Testing;
 
 namespace Egregore.Server.Core.Tests;
 

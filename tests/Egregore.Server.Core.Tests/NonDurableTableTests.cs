@@ -1,9 +1,7 @@
 using Egregore.Internal;
-using Egregore.Protocol;
 using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
 using Egregore.World;
-using Egregore.World.Journal;
 using Xunit.Abstractions;
 
 namespace Egregore.Server.Core.Tests;

@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Server.Core.Tests.Rollback;
 using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;

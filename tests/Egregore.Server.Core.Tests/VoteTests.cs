@@ -4,7 +4,6 @@ using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
 using Egregore.World.Immunity;
-using Egregore.World.Replication;
 
 namespace Egregore.Server.Core.Tests;
 

@@ -1,5 +1,4 @@
 using Egregore.Internal;
-using Egregore.Protocol;
 using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
 using Egregore.World;

@@ -1,7 +1,5 @@
-using Egregore.Protocol;
 using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
-using Egregore.World;
 
 namespace Egregore.Server.Core.Tests;
 

@@ -5,7 +5,6 @@ using Egregore.Simulator.Checkers;
 using Egregore.Simulator.Devices;
 using Egregore.Testing;
 using Egregore.World;
-using Egregore.World.Journal;
 
 namespace Egregore.Simulator;
 

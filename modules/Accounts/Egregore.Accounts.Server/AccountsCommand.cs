@@ -3,7 +3,6 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Egregore.Accounts.Server.Api;
 using Egregore.Server;
-using Egregore.Server.Access;
 using Egregore.Server.Internal;
 
 namespace Egregore.Accounts.Server;

@@ -8,7 +8,6 @@ using Egregore.Server;
 using Egregore.Server.Core.Identity;
 using Egregore.Server.Core.Shared;
 using Egregore.Server.Nodes;
-using Egregore.World;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;

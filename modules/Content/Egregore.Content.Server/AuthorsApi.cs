@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Server;
 using static Egregore.Content.ContentModule;
 

@@ -1,6 +1,5 @@
 using System.ComponentModel.DataAnnotations;
 using System.Diagnostics.CodeAnalysis;
-using Egregore.Modules;
 
 namespace Egregore.Content.Server;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Threading.Channels;
-using Egregore.Client;
 using Egregore.Client.Internal;
 using Egregore.Helpers.Lend;
 using Egregore.Kernels.Work;

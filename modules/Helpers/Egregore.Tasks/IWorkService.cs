@@ -1,6 +1,5 @@
 using Egregore.Kernels.Work;
 using Egregore.Modules;
-using Egregore.Protocol;
 using Egregore.Sandbox;
 using Egregore.Tasks.Work;
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
 using Egregore.Server;
-using Egregore.Server.Core;
 using Egregore.World;
 using Microsoft.Extensions.Logging;
 

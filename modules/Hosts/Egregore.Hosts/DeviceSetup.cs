@@ -1,6 +1,5 @@
 using Egregore.Protocol;
 using Egregore.Server;
-using Egregore.Server.Core;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 

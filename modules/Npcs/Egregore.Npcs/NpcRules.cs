@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Npcs;

@@ -1,9 +1,7 @@
-using System.ComponentModel;
 using System.Numerics;
 using Egregore.Modules;
 using Egregore.Physics.Internal;
 using Egregore.Protocol;
-using Egregore.World;
 
 namespace Egregore.Physics;
 

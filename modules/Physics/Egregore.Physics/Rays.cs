@@ -1,6 +1,5 @@
 using Egregore.Internal;
 using Egregore.Physics.Internal;
-using Egregore.World;
 
 namespace Egregore.Physics;
 

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Egregore.Internal;
 using Egregore.Modules;
-using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Replication;
 

@@ -1,6 +1,5 @@
 using System.Reflection;
 using Egregore.Modules;
-using Egregore.Protocol;
 
 namespace Egregore.Cli.Bots;
 

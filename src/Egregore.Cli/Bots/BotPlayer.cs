@@ -1,4 +1,3 @@
-using Egregore.Client;
 using Egregore.Client.Core;
 using Egregore.Client.Internal;
 using Egregore.Modules;

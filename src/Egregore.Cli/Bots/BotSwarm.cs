@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Egregore.Client;
 using Egregore.Client.Internal;
 using Egregore.Internal;
 using Egregore.Modules;

@@ -5,7 +5,6 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Unicode;
 using Egregore.Server;
-using Egregore.Server.Access;
 using Egregore.Server.Internal;
 
 namespace Egregore.Cli.Commands;

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Egregore.Server;
-using Egregore.Server.Access;
 using Egregore.Server.Internal;
 
 namespace Egregore.Cli.Commands;

@@ -1,6 +1,5 @@
 using Egregore.Server;
 using Egregore.Server.Access;
-using Egregore.Server.Core.Replication;
 
 namespace Egregore.Cli.Commands;
 

@@ -4,7 +4,6 @@ using Egregore.Server;
 using Egregore.Server.Hosting;
 using Egregore.Server.Pages;
 using Egregore.World;
-using Egregore.World.Journal;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Egregore.Server;
 using Egregore.Server.Pages;
 
 namespace Egregore.Cli.Portals;

@@ -1,4 +1,3 @@
-using Egregore.Client.Core;
 using Egregore.Protocol;
 
 namespace Egregore.Client;

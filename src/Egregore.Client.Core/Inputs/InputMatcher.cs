@@ -1,5 +1,4 @@
 using Egregore.Internal;
-using Egregore.World;
 using Egregore.World.Replication;
 
 namespace Egregore.Client.Core;

@@ -1,6 +1,5 @@
 using Egregore.Client.Core.Mesh;
 using Egregore.Protocol;
-using Egregore.World;
 using Egregore.World.Rollback;
 
 namespace Egregore.Client.Core;

@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore.Client.Core.Mesh;
 
 /// <summary>Chooses the peers to link to, and dials them.</summary>

@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore.Client.Core.Mesh;
 
 internal enum DialState : byte

@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore.Client.Core.Mesh;
 
 /// <summary>The members that a node knows, at most <see cref="MeshNode.MembersMax"/>.</summary>

@@ -1,7 +1,6 @@
 using System.Text;
 using Egregore.Modules;
 using Egregore.Protocol;
-using Egregore.World;
 
 namespace Egregore.Client.Core;
 

@@ -1,5 +1,3 @@
-using Egregore.World;
-
 namespace Egregore.Client.Core;
 
 /// <summary>Where a player is drawn, in 1/256 unit, with fractions.</summary>

@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Client;
 using Egregore.World.Rollback;

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Replication;
 using Egregore.World.Rollback;

@@ -1,8 +1,4 @@
 using System.ComponentModel;
-using System.Reflection;
-using Egregore.Modules;
-using Egregore.Protocol;
-using Egregore.World;
 
 namespace Egregore.Internal;
 

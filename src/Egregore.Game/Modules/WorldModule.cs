@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore.Modules;
 
 /// <summary>The part of a <see cref="Module"/> that runs with one world on the server.</summary>

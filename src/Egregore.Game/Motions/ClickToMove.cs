@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Egregore.Internal;
-using Egregore.Protocol;
 using Egregore.World;
 using static Egregore.BodyMemory;
 

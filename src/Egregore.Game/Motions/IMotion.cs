@@ -1,8 +1,5 @@
 using System.ComponentModel;
-using System.Reflection;
 using Egregore.Internal;
-using Egregore.Modules;
-using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore;

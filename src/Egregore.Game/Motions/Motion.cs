@@ -3,7 +3,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Egregore.Internal;
-using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore;

@@ -3,7 +3,6 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Egregore.Internal;
 using Egregore.Modules;
-using Egregore.Protocol;
 using Egregore.World;
 using static Egregore.MotionEffects;
 

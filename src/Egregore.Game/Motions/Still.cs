@@ -1,6 +1,3 @@
-using Egregore.Protocol;
-using Egregore.World;
-
 namespace Egregore;
 
 /// <summary>A motion for board and card games: no player moves, and all players are near each other.</summary>

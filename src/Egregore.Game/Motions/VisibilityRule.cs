@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore;
 
 /// <summary>Says whether the server may send one player's position to another.</summary>

@@ -3,7 +3,6 @@ using Egregore.Protocol;
 using Egregore.Server.Core.Sessions;
 using Egregore.Server.Core.Telemetry;
 using Egregore.World;
-using Egregore.World.Zones;
 
 namespace Egregore.Server.Core.Effects;
 

@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Server.Core.Routing;
 using Egregore.World;
 

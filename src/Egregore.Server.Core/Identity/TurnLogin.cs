@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Egregore.Protocol;
 
 namespace Egregore.Server.Core.Identity;
 

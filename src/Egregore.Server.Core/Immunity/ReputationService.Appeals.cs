@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Server.Core.Telemetry;
 
 namespace Egregore.Server.Core.Immunity;

@@ -1,6 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using Egregore.Server.Core;
-using Egregore.Server.Core.Matchmaking;
 
 namespace Egregore.Server;
 

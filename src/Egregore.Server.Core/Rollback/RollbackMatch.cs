@@ -5,7 +5,6 @@ using Egregore.Server.Core.Routing;
 using Egregore.Server.Core.Sessions;
 using Egregore.Server.Core.Telemetry;
 using Egregore.World;
-using Egregore.World.Journal;
 using Egregore.World.Replication;
 using Egregore.World.Rollback;
 using SnapshotHeader = Egregore.World.Replication.SnapshotHeader;

@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Server.Core.Routing;
 
 namespace Egregore.Server.Core.Sessions;

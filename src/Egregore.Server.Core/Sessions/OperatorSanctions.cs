@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Serialization;
-using Egregore.Protocol;
 
 namespace Egregore.Server.Core.Sessions;
 

@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Server.Core.Sessions;
 
 namespace Egregore.Server.Core.Telemetry;

@@ -1,5 +1,3 @@
-using System.ComponentModel.DataAnnotations;
-
 namespace Egregore.Server.Core.Zones;
 
 /// <summary>The levels of load shedding. Each includes the ones before it.</summary>

@@ -1,5 +1,3 @@
-using Egregore.World;
-
 namespace Egregore.Server.Core.Zones;
 
 /// <summary>Holds a zone to its limits for the seats that arrive from other zones.</summary>

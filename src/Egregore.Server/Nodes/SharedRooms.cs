@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Server.Rooms;
 
 namespace Egregore.Server.Nodes;

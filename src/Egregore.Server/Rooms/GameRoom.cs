@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Server.Core;
 using Egregore.Server.Core.Faults;
 using Egregore.Server.Core.Routing;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Egregore.Protocol;
 using Egregore.Server.Core;
 using Egregore.Server.Core.Routing;
 using Egregore.Server.Core.Sessions;

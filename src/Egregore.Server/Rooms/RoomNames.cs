@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Egregore.Server.Core;
-using Egregore.Server.Core.Sessions;
 using Egregore.World.Zones;
 
 namespace Egregore.Server.Rooms;

@@ -1,5 +1,4 @@
 using Egregore.Protocol;
-using Egregore.Server.Core;
 using Egregore.Server.Core.Matchmaking;
 using Egregore.Server.Core.Sessions;
 using Egregore.Server.Nodes;

@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
 using Egregore.Server.Core.Immunity;

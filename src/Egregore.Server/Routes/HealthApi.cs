@@ -1,5 +1,4 @@
 using Egregore.Server.Api;
-using Egregore.Server.Core;
 using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;

@@ -7,7 +7,6 @@ using Egregore.Server.Core.Immunity;
 using Egregore.Server.Identity;
 using Egregore.Server.Nodes;
 using Egregore.Server.Sqlite;
-using Egregore.World;
 
 namespace Egregore.Server.Takeovers;
 

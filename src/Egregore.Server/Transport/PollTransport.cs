@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Egregore.Protocol;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 

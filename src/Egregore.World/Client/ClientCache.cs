@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using Egregore.Protocol;
-using Egregore.World.Journal;
 using Egregore.World.Replication;
 using Egregore.World.Rollback;
 

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Egregore.Protocol;
-using Egregore.World.Journal;
 
 namespace Egregore.World.Client;
 

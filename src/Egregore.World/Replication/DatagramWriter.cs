@@ -1,5 +1,4 @@
 using Egregore.Protocol;
-using Egregore.World.Journal;
 
 namespace Egregore.World.Replication;
 

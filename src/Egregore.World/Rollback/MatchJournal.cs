@@ -1,5 +1,3 @@
-using Egregore.World.Journal;
-
 namespace Egregore.World.Rollback;
 
 /// <summary>

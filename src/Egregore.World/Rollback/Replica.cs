@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Egregore.Protocol;
 using Egregore.World.Client;
-using Egregore.World.Journal;
 
 namespace Egregore.World.Rollback;
 

@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore.World;
 
 /// <summary>Supplies an avatar's inputs.</summary>

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Egregore.Protocol;
 
 namespace Egregore.World;
 

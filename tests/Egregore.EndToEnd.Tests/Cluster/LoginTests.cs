@@ -1,6 +1,5 @@
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
-using Egregore.Protocol;
 using Egregore.Server.Core;
 using Egregore.Server.Core.Identity;
 using Egregore.Server.Hosting;

@@ -1,6 +1,5 @@
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
-using Egregore.Protocol;
 using Egregore.Server;
 using Egregore.Server.Core.Immunity;
 using Egregore.Server.Core.Sessions;

@@ -1,7 +1,6 @@
 using Egregore.Cluster.Storage;
 using Egregore.Internal;
 using Egregore.Server;
-using Egregore.Server.Core;
 using Egregore.Server.Core.Shared;
 using Egregore.Server.Hosting;
 using Egregore.Tools.Bench.Nodes;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Egregore.Client;
 using Egregore.Markets;
-using Egregore.Server;
 using Egregore.Server.Internal;
 using Egregore.Tools.Bench.Nodes;
 using Xunit.Abstractions;

@@ -1,5 +1,4 @@
 using Egregore.Client.Internal;
-using Egregore.World;
 
 namespace Egregore.Client.Tests;
 

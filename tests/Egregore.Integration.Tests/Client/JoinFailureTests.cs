@@ -2,7 +2,6 @@ using System.Net;
 using Egregore.Client.Core;
 using Egregore.Client.Internal;
 using Egregore.Protocol;
-using Egregore.World;
 
 namespace Egregore.Client.Tests;
 

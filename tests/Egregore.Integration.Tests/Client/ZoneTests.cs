@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using Egregore.Client.Internal;
-using Egregore.Protocol;
 using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Core.Tests.Support;
 using Egregore.World;

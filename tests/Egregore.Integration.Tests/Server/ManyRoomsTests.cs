@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Egregore.Protocol;
 using Egregore.Server.Rooms;
 using Egregore.Server.Tests.Support;
 using Egregore.WebRtc.Tests;

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Egregore.Markets;
-using Egregore.Protocol;
 using Egregore.Server.Internal;
 using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;

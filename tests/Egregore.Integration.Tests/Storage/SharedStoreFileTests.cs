@@ -2,7 +2,6 @@ using Egregore.Server.Core.Shared;
 using Egregore.Server.Internal;
 using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
-using Egregore.Tests;
 
 namespace Egregore.Server.Tests;
 

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Egregore.Content.Maps;
 using Egregore.Protocol;
-using Egregore.World;
 
 namespace Egregore.Content.Tests;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Egregore.Protocol;
-using Egregore.World;
 
 namespace Egregore.Content.Tests;
 

@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Tasks;
 using Egregore.Tasks.Work;
 using Egregore.Testing;

@@ -1,5 +1,4 @@
 using Egregore.Internal;
-using Egregore.Protocol;
 using Egregore.Testing;
 using Egregore.World;
 using static Egregore.Npcs.NpcsModule;

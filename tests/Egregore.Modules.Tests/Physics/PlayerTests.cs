@@ -1,7 +1,5 @@
-using Egregore.Protocol;
 using Egregore.Testing;
 using Egregore.Voxels;
-using Egregore.World;
 using static Egregore.Physics.Tests.BodyTests;
 using static Egregore.Physics.Tests.Yard;
 

@@ -3,7 +3,6 @@ using Egregore.Npcs;
 using Egregore.Testing;
 using Egregore.Voxels;
 using Egregore.World;
-using Egregore.World.Journal;
 
 namespace Egregore.Physics.Tests;
 

@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Testing;
 
 namespace Egregore.SharedState.Tests;

@@ -2,11 +2,9 @@ using Egregore;
 using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.Server.Core.Loop;
-using Egregore.Testing;
 using Egregore.Voxels;
 using Egregore.World;
 using Egregore.World.Client;
-using Egregore.World.Journal;
 using static VoxelArena.Landscape;
 
 namespace VoxelArena.Tests;

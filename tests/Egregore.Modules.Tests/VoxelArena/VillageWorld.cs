@@ -4,7 +4,6 @@ using Egregore.Npcs;
 using Egregore.Testing;
 using Egregore.Voxels;
 using Egregore.World;
-using Egregore.World.Journal;
 using static Egregore.Npcs.DialogsModule;
 using static Egregore.Npcs.NpcsModule;
 using static VoxelArena.Fighting;

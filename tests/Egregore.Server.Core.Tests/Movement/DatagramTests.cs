@@ -1,5 +1,4 @@
 using Egregore.Protocol;
-using Egregore.Server.Core.Tests.Support;
 using Egregore.Server.Tests.Support;
 using Egregore.Testing;
 using Egregore.World;

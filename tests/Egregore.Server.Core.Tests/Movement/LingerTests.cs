@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Testing;
 using static Egregore.Server.Core.Tests.Movement.YardWorld;
 

@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore.Server.Core.Tests.Replication;
 
 /// <summary>A game with fast rows, in which a client can tell from its own rows whether they are consistent.</summary>

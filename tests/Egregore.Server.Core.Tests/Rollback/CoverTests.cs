@@ -1,6 +1,5 @@
 using Egregore.Client.Core;
 using Egregore.Protocol;
-using Egregore.Server.Core.Tests.Support;
 using Egregore.Server.Tests.Support;
 using Egregore.Testing;
 

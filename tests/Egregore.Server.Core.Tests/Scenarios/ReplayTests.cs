@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Egregore.Tools.Scenarios;
 
 namespace Egregore.Tools.Scenarios.Tests;
 

@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Server.Core.Immunity;
 using Egregore.Server.Core.Sessions;
 using Egregore.Testing;

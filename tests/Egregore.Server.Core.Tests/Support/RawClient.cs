@@ -1,6 +1,5 @@
 using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.World;
 using Egregore.World.Replication;
 
 namespace Egregore.Server.Core.Tests.Support;

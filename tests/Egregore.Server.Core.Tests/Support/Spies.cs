@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore.Server.Core.Tests.Support;
 
 /// <summary>A game with each kind of hidden row. Players walk, so that they have direct links.</summary>

@@ -1,6 +1,5 @@
 using System.ComponentModel.Design;
 using Egregore.Internal;
-using Egregore.Protocol;
 using Egregore.Tasks;
 using Egregore.Tasks.Work;
 using Egregore.Testing;

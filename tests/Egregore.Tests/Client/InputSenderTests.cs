@@ -1,5 +1,4 @@
 using Egregore.Client.Core.Tests.Support;
-using Egregore.Protocol;
 
 namespace Egregore.Client.Core.Tests;
 

@@ -2,7 +2,6 @@ using Egregore.Client.Core.Tests.Support;
 using Egregore.Judges;
 using Egregore.Modules;
 using Egregore.Protocol;
-using Egregore.Voxels;
 using Egregore.World.Immunity;
 
 namespace Egregore.Client.Core.Tests;

@@ -1,4 +1,3 @@
-using Egregore.Client.Core.Mesh;
 using Egregore.Client.Core.Tests.Support;
 using Egregore.Protocol;
 

@@ -1,7 +1,6 @@
 using Egregore.Judges;
 using Egregore.Modules;
 using Egregore.Protocol;
-using Egregore.World;
 
 namespace Egregore.World.Immunity.Tests;
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore.Tests;

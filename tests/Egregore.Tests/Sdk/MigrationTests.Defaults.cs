@@ -1,6 +1,5 @@
 using Egregore.Internal;
 using Egregore.World;
-using Egregore.World.Journal;
 
 namespace Egregore.Tests;
 

@@ -1,7 +1,6 @@
 using Egregore.Internal;
 using Egregore.Server.Sqlite;
 using Egregore.World;
-using Egregore.World.Journal;
 
 namespace Egregore.Tests;
 

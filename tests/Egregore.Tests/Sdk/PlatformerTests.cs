@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Egregore.Protocol;
-using Egregore.World;
 
 namespace Egregore.Tests;
 

@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore.Tests;
 
 /// <summary>Players' names are stored after they leave.</summary>

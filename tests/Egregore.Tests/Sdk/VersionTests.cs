@@ -1,9 +1,7 @@
 using System.Collections.Immutable;
 using Egregore.Internal;
-using Egregore.Protocol;
 using Egregore.Server.Sqlite;
 using Egregore.World;
-using Egregore.World.Journal;
 
 namespace Egregore.Tests;
 

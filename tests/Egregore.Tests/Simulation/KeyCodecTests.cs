@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore.World.Tests;
 
 public sealed class KeyCodecTests

@@ -1,6 +1,5 @@
 using System.Numerics;
 using Egregore.Protocol;
-using Egregore.World.Journal;
 using Egregore.World.Tests.One;
 
 namespace Egregore.World.Tests;

@@ -1,6 +1,5 @@
 using Egregore.Protocol;
 using Egregore.World.Client;
-using Egregore.World.Journal;
 using Egregore.World.Tests.One;
 
 namespace Egregore.World.Tests;

@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.World.Tests.One;
 
 namespace Egregore.World.Tests;

@@ -1,5 +1,4 @@
 using Egregore.Protocol;
-using Egregore.World.Journal;
 using Egregore.World.Tests.One;
 
 namespace Egregore.World.Tests;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Egregore.Protocol;
 using Egregore.Simulator.Devices;
 using Egregore.Testing;
 

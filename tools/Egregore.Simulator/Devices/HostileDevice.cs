@@ -3,7 +3,6 @@ using Egregore.Simulator.Checkers;
 using Egregore.Testing;
 using Egregore.World;
 using Egregore.World.Immunity;
-using Egregore.World.Journal;
 using Egregore.World.Replication;
 
 namespace Egregore.Simulator.Devices;

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using Egregore.Content.Preferences;
 using Egregore.Content.Sharing;
-using Egregore.Protocol;
 
 namespace Egregore.Tools.Bench;
 

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Net.Http.Json;
 using System.Numerics;
 using System.Text.Json;
-using Egregore.Client;
 using Egregore.Client.Internal;
 using Egregore.Internal;
 using Egregore.Modules;

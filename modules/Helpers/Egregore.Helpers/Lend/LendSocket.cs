@@ -1,6 +1,5 @@
 using System.Net.WebSockets;
 using System.Threading.Channels;
-using Egregore.Client;
 using Egregore.Client.Internal;
 using Egregore.Protocol;
 

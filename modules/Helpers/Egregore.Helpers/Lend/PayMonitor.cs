@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Http.Json;
-using Egregore.Client;
 using Egregore.Client.Internal;
 using Egregore.Protocol;
 

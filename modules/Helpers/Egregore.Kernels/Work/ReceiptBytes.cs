@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Egregore.Protocol;
 
 namespace Egregore.Kernels.Work;
 

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Text;
 using Egregore.Kernels.Work;
 using Egregore.Protocol;
-using Egregore.Sandbox;
 
 namespace Egregore.Sandbox.Worker;
 

@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore.Npcs;
 
 /// <summary>The helpers that may run some of one world's minds. The world pays for their tasks.</summary>

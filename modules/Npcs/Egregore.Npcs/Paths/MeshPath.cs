@@ -1,6 +1,5 @@
 using System.Numerics;
 using Egregore.Internal;
-using Egregore.Protocol;
 
 namespace Egregore.Npcs;
 

@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.World;
 using static Egregore.Npcs.NpcsModule;
 

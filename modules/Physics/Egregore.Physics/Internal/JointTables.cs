@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using System.Numerics;
-using Egregore.Modules;
 using Egregore.Protocol;
 using Egregore.World;
 

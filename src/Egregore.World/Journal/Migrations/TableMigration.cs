@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore.World.Journal;
 
 /// <summary>Stored data cannot be converted; the message says why, and what to do.</summary>

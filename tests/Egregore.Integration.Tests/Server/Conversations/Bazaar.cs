@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore.Server.Tests.Conversations;
 
 /// <summary>A game with every type of key, and with owned, transient and spatial rows.</summary>

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Egregore.Protocol;
 
 namespace Egregore.Server.Tests.Support;
 

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Egregore.Npcs;
 using Egregore.Physics.Compiler;
 using Egregore.Physics.Internal;
-using Egregore.Protocol;
 using Egregore.Testing;
 using static Egregore.Npcs.NpcsModule;
 

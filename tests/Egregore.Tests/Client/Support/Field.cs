@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Testing;
 
 namespace Egregore.Client.Core.Tests.Support;

@@ -7,7 +7,6 @@ using Egregore.Server.Core.Loop;
 using Egregore.Server.Hosting;
 using Egregore.Server.Sqlite;
 using Egregore.World;
-using Egregore.World.Journal;
 
 namespace Egregore.Tools.Bench.Durability;
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.Server;
-using Egregore.Server.Core;
 using Egregore.Server.Core.Shared;
 using Egregore.Server.Hosting;
 using Egregore.Server.Sqlite;

@@ -1,5 +1,4 @@
 using Egregore.Client.Core;
-using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Rollback;
 

@@ -1,9 +1,7 @@
 using System.Diagnostics;
 using System.Net.WebSockets;
-using Egregore.Client;
 using Egregore.Client.Internal;
 using Egregore.Protocol;
-using Egregore.World;
 
 namespace Egregore.Tools.Bench.Nodes;
 

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Net.WebSockets;
-using Egregore.Client;
 using Egregore.Client.Internal;
-using Egregore.World;
 
 namespace Egregore.Tools.Bench.Nodes;
 

@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore.Tools.Bench.Nodes;

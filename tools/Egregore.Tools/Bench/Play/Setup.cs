@@ -4,7 +4,6 @@ using Egregore.Bench.Strategy;
 using Egregore.Client;
 using Egregore.Client.Internal;
 using Egregore.Server;
-using Egregore.Server.Core;
 using Egregore.Tools.Bench.Net;
 using Microsoft.Extensions.Configuration;
 

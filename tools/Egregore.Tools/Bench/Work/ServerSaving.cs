@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
-using Egregore.Client;
 using Egregore.Client.Internal;
 using Egregore.Helpers;
 using Egregore.Server;

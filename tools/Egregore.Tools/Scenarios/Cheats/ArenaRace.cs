@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Egregore.Protocol;
 using Egregore.Testing;
 using Egregore.Voxels;
 using Egregore.World;

@@ -1,7 +1,5 @@
 using System.Runtime.InteropServices;
-using Egregore.Protocol;
 using Egregore.Testing;
-using Egregore.World;
 
 namespace Egregore.Tools.Scenarios.Cheats;
 

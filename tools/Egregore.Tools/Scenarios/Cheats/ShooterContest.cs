@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore.Tools.Scenarios.Cheats;

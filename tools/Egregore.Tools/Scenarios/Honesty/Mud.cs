@@ -1,5 +1,3 @@
-using Egregore.Protocol;
-
 namespace Egregore.Tools.Scenarios.Honesty;
 
 /// <summary>The game of <c>simulate honest</c>: players walk on a field, at a speed that a row decides.</summary>

@@ -1,4 +1,3 @@
-using Egregore.Protocol;
 using Egregore.Voxels;
 
 namespace Egregore.Tools.Scenarios.Immunity;

@@ -1,5 +1,4 @@
 using Egregore.Npcs;
-using Egregore.Protocol;
 
 namespace Egregore.Tools.Scenarios.Npcs;
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Egregore.Protocol;
 
 namespace Egregore.Content.Sharing.Node;
 

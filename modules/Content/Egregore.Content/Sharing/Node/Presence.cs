@@ -1,5 +1,4 @@
 using Egregore.Modules;
-using Egregore.Protocol;
 
 namespace Egregore.Content.Sharing.Node;
 

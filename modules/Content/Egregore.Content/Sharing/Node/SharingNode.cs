@@ -1,6 +1,5 @@
 using Egregore.Content.Contests;
 using Egregore.Modules;
-using Egregore.Protocol;
 
 namespace Egregore.Content.Sharing.Node;
 

@@ -1,5 +1,4 @@
 using Egregore.Kernels.Work;
-using Egregore.Protocol;
 
 namespace Egregore.Tasks.Work;
 

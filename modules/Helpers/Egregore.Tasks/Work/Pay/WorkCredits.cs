@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Egregore.Protocol;
 
 namespace Egregore.Tasks.Work;
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text.Json;
-using Egregore.Client;
 using Egregore.Client.Internal;
 using Egregore.Protocol;
 using Egregore.Tools.Bench.Net;
