@@ -58,6 +58,9 @@ public abstract partial class Game
         Matches.RegisterTables(world);
         if (Role.IsClient)
             return;
+        var handlesMatch = _onMatch is not null || ((Delegate)OnMatch).Method.DeclaringType != typeof(Game);
+        if (handlesMatch && PlayersMax == 0)
+            throw new InvalidOperationException("Matches need rooms. Remove PlayersMax or OnMatch.");
         Matches.RegisterReducers(world, Hooks.OnNoShow);
         RatedMatches.Register(world, Hooks.OnMatchEnd);
         world.Lifecycle<MatchWish>(MatchName, (ctx, wish) =>

@@ -13,6 +13,7 @@ public sealed partial class CombinationTests
     [InlineData("rollback fog", "Remove Visibility")]
     [InlineData("rollback crowd", "allows 16 players, but PlayersMax is 17")]
     [InlineData("rollback private", "Move such fields into a private table")]
+    [InlineData("rollback rows", "remove its [Owner] or [Visibility]")]
     [InlineData("rollback still", "Netcode.Rollback needs a Motion")]
     [InlineData("replays", "Remove ReplaySeconds")]
     [InlineData("delay", "it must be 0, or in a rollback game")]
@@ -26,6 +27,21 @@ public sealed partial class CombinationTests
 
         Assert.StartsWith("The game Mix cannot start: ", error.Message, StringComparison.OrdinalIgnoreCase);
         Assert.Contains(advice, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_start_refuses_matchmaking_without_rooms()
+    {
+        var error = Assert.Throws<EgregoreEnvironmentException>(() => new TestWorld<Roomless>());
+
+        Assert.EndsWith("Remove PlayersMax or OnMatch.", error.Message, StringComparison.Ordinal);
+    }
+
+    internal sealed partial class Roomless : Game
+    {
+        public override int PlayersMax => 0;
+
+        protected override MatchRules OnMatch(ReducerContext ctx) => new();
     }
 
     internal sealed partial class Mix(string features) : Game
@@ -80,7 +96,7 @@ public sealed partial class CombinationTests
     internal sealed partial class Steering : GameSystem
     {
         [Table]
-        public partial record Cart([Key, Controlled] PeerId Driver, int Speed);
+        public partial record Cart([Key, Controlled, Owner] PeerId Driver, int Speed);
 
         [Step]
         private static Cart Drive(Cart cart, TopDownInput input) => cart with { Speed = input.X };
