@@ -111,10 +111,14 @@ public sealed class Replicator
     }
 
     /// <summary>The server's position of a player, or of a spectator's camera; null if it has none.</summary>
-    private Position? ViewpointOf(PeerId peer) =>
-        _transactor.Simulation.Avatars.Find(peer) is { IsEmpty: false } state
-            ? _transactor.Simulation.Avatars.PositionOf(state)
-            : CameraOf?.Invoke(peer);
+    private Position? ViewpointOf(PeerId peer)
+    {
+        // The camera comes first, since a bot may play the former seat of a spectator.
+        if (CameraOf?.Invoke(peer) is { } camera)
+            return camera;
+        var avatars = _transactor.Simulation.Avatars;
+        return avatars.Find(peer) is { IsEmpty: false } state ? avatars.PositionOf(state) : null;
+    }
 
     private void QueueEvents()
     {
