@@ -9,38 +9,23 @@ namespace Egregore.Architecture.Tests;
 /// </summary>
 public sealed class PublicApiTests
 {
+    /// <summary>No game references these: they are programs, or run only when a game is built.</summary>
+    private static readonly string[] Programs =
+    [
+        "Browser",
+        "Cli",
+        "Generator",
+        "GlobalTool",
+        "Physics.Compiler",
+        "Tiled",
+        "Weaver",
+    ];
+
+    public static TheoryData<string> Libraries { get; } =
+    [.. EngineProjects.Paths.Keys.Except(Programs.Select(name => $"Egregore.{name}"))];
+
     [Theory]
-    [InlineData("Egregore.Protocol")]
-    [InlineData("Egregore.Language")]
-    [InlineData("Egregore.WebRtc")]
-    [InlineData("Egregore.Kernels")]
-    [InlineData("Egregore.Sandbox")]
-    [InlineData("Egregore.Tasks")]
-    [InlineData("Egregore.Physics")]
-    [InlineData("Egregore.Voxels")]
-    [InlineData("Egregore.World")]
-    [InlineData("Egregore.Judges")]
-    [InlineData("Egregore.SharedState")]
-    [InlineData("Egregore.Content")]
-    [InlineData("Egregore.Client.Core")]
-    [InlineData("Egregore.Server.Core")]
-    [InlineData("Egregore.Server")]
-    [InlineData("Egregore.Testing")]
-    [InlineData("Egregore.Helpers")]
-    [InlineData("Egregore.Payments")]
-    [InlineData("Egregore.Payments.Server")]
-    [InlineData("Egregore.Accounts")]
-    [InlineData("Egregore.Accounts.Server")]
-    [InlineData("Egregore.Npcs")]
-    [InlineData("Egregore.Npcs.Server")]
-    [InlineData("Egregore.Photos")]
-    [InlineData("Egregore.Voice")]
-    [InlineData("Egregore.Cluster")]
-    [InlineData("Egregore.Hosts.Native")]
-    [InlineData("Egregore.Client")]
-    [InlineData("Egregore.Blazor")]
-    [InlineData("Egregore.Game")]
-    [InlineData("Egregore.Effects")]
+    [MemberData(nameof(Libraries))]
     public void Public_api_is_as_pinned(string name)
     {
         var assembly = Assembly.Load(name);

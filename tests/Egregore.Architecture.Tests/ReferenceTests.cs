@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
+using static Egregore.Architecture.Tests.EngineProjects;
 
 namespace Egregore.Architecture.Tests;
 
@@ -22,40 +23,33 @@ public sealed class ReferenceTests
         "Client.Core Server.Core",
         "Browser Client Server Testing",
         "Blazor Cli",
-        Modules,
+        ModulesFolder,
         "GlobalTool",
     ];
 
-    private const string Modules = "modules";
+    /// <summary>The modules without a part in a game's rules.</summary>
+    private static readonly string[] OnlyOnServers = ["Cluster", "Helpers", "Hosts"];
 
-    private static readonly string[] EngineFolders = ["src", Modules];
+    private static readonly Dictionary<string, string> Engine = Paths;
 
-    /// <summary>The projects that browsers load. They must not depend on the server's code.</summary>
-    private static readonly string[] InBrowsers =
+    /// <summary>
+    /// The project that has its module's name goes to browsers, together with the game that lists it.
+    /// </summary>
+    private static readonly string[] ModuleRules =
     [
-        "Egregore.Browser",
-        "Egregore.Accounts",
-        "Egregore.Content",
-        "Egregore.Judges",
-        "Egregore.Npcs",
-        "Egregore.Payments",
-        "Egregore.Photos",
-        "Egregore.Physics",
-        "Egregore.SharedState",
-        "Egregore.Voice",
-        "Egregore.Voxels",
+        .. Engine.Keys.Where(project =>
+            IsModule(project)
+            && FoldersOf(Engine[project])[1] is var module
+            && project == $"Egregore.{module}"
+            && !OnlyOnServers.Contains(module)
+        ),
     ];
-
-    private static readonly Dictionary<string, string> Engine = Repository
-        .Projects()
-        .Where(path => EngineFolders.Contains(FoldersOf(path)[0]))
-        .ToDictionary(path => Path.GetFileNameWithoutExtension(path));
 
     [Fact]
     public void Projects_reference_only_lower_layers() =>
         Assert.Empty(
             from project in Engine.Keys
-            from reference in References(Engine[project])
+            from reference in References(project)
             where !Engine.ContainsKey(reference) || LayerOf(reference) >= LayerOf(project)
             where !(IsModule(project) && IsModule(reference))
             select $"{project} references {reference}"
@@ -64,7 +58,7 @@ public sealed class ReferenceTests
     [Fact]
     public void Browsers_load_no_server_code() =>
         Assert.Empty(
-            from project in InBrowsers
+            from project in ModuleRules.Append("Egregore.Browser")
             from used in Closure(project)
             where
                 used is "Egregore.Server.Core" or "Egregore.Server"
@@ -95,7 +89,7 @@ public sealed class ReferenceTests
         string[] words = [.. games.Select(path => Path.GetFileNameWithoutExtension(path)!), "[Cc]rates?", "[Rr]ubble"];
         var names = new Regex($@"\b({string.Join('|', words)})\b");
         Assert.Empty(
-            from folder in EngineFolders
+            from folder in Folders
             from file in Directory.EnumerateFiles(
                 Path.Combine(Repository.Root, folder),
                 "*.cs",
@@ -135,14 +129,9 @@ public sealed class ReferenceTests
         }
     }
 
-    private static string[] FoldersOf(string path) => Path.GetRelativePath(Repository.Root, path).Split('/');
-
-    private static bool IsModule(string project) =>
-        Engine.TryGetValue(project, out var path) && FoldersOf(path)[0] == Modules;
-
     private static int LayerOf(string project)
     {
-        var name = IsModule(project) ? Modules : project["Egregore.".Length..];
+        var name = IsModule(project) ? ModulesFolder : project["Egregore.".Length..];
         var layer = Array.FindIndex(Layers, names => names.Split(' ').Contains(name));
         Assert.True(layer >= 0, $"Add {project} to {nameof(Layers)}.");
         return layer;
@@ -161,14 +150,5 @@ public sealed class ReferenceTests
                 or "Egregore.Kernels"
                 or "Egregore.Tasks"
                 or "Egregore.Hosts"
-        || InBrowsers.AsSpan(1).Contains(project);
-
-    private static IEnumerable<string> Closure(string project) =>
-        References(Engine[project]).SelectMany(reference => Closure(reference).Append(reference)).Distinct();
-
-    private static IEnumerable<string> References(string path) =>
-        XDocument
-            .Load(path)
-            .Descendants("ProjectReference")
-            .Select(e => Path.GetFileNameWithoutExtension(e.Attribute("Include")!.Value.Replace('\\', '/')));
+        || ModuleRules.Contains(project);
 }

@@ -15,16 +15,16 @@ public sealed class PackageTests
     /// <summary>The packages that a project can reference.</summary>
     internal static readonly string[] Libraries =
     [
-        "Egregore",
-        "Egregore.Blazor",
-        "Egregore.Hosts",
-        "Egregore.Hosts.Native",
-        "Egregore.Payments",
-        "Egregore.Server.Core",
-        "Egregore.Voice",
-        .. "Server Client Testing Accounts Helpers Physics Photos Content Language Npcs Voxels Cluster WebRtc"
-            .Split(' ')
-            .Select(name => "Egregore." + name),
+        .. from file in Directory
+            .GetFiles(
+                Path.Combine(ServerProcess.Root(), "modules"),
+                "package.props",
+                new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 1 }
+            )
+            .Append(Path.Combine(ServerProcess.Root(), "packages", "pack.proj"))
+        from package in XDocument.Load(file).Descendants("Package")
+        where package.Attribute("Type") is null
+        select package.Attribute("Include")!.Value,
     ];
 
     [Fact]
