@@ -440,7 +440,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     {
         try
         {
-            return new RtcEndpoint(new RtcHostOptions { IncludeLoopback = server.IsLoopback });
+            return new RtcEndpoint(new RtcEndpointOptions { IncludeLoopback = server.IsLoopback });
         }
         catch (RtcException e)
         {

@@ -231,7 +231,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     }
 
     /// <summary>Restores what the journal does not hold, and tells the game what has happened meanwhile.</summary>
-    /// <param name="gone">The players for whom the world does not wait.</param>
+    /// <param name="gone">The players that the world does not wait for.</param>
     /// <param name="nowMs">The server's clock.</param>
     private void Resume(PeerId[] gone, long nowMs)
     {

@@ -26,7 +26,7 @@ public sealed class RtcEndpoint : IDisposable
     private const int BindingsPerWindowMax = 200;
     private const long BindingWindowUs = 4_000_000;
 
-    private readonly RtcHostOptions _options;
+    private readonly RtcEndpointOptions _options;
     private readonly EpollReceiver? _epoll;
     private readonly bool _ownsThreads;
     private readonly ConcurrentDictionary<ulong, IHostClient> _byUfrag = new();
@@ -38,10 +38,10 @@ public sealed class RtcEndpoint : IDisposable
     private int _isDisposed;
 
     /// <exception cref="RtcException">The port cannot be bound.</exception>
-    public RtcEndpoint(RtcHostOptions? options = null)
-        : this(options ?? new RtcHostOptions(), null) { }
+    public RtcEndpoint(RtcEndpointOptions? options = null)
+        : this(options ?? new RtcEndpointOptions(), null) { }
 
-    private RtcEndpoint(RtcHostOptions options, RtcEndpoint? parent)
+    private RtcEndpoint(RtcEndpointOptions options, RtcEndpoint? parent)
     {
         (_options, _ownsThreads) = (options, parent is null);
         Timers = parent?.Timers ?? new HostTimers(options.Time);

@@ -6,7 +6,7 @@ public enum RtcErrorKind
     /// <summary>A session description cannot be used.</summary>
     InvalidDescription,
 
-    /// <summary>The host has reached <see cref="RtcHostOptions.ConnectionsMax"/>.</summary>
+    /// <summary>The host has reached <see cref="RtcEndpointOptions.ConnectionsMax"/>.</summary>
     LimitReached,
 
     /// <summary>A socket cannot be bound, or another call to the system has failed.</summary>

@@ -80,7 +80,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
     {
         if (options.Direct)
         {
-            _rtc = new RtcEndpoint(new RtcHostOptions { IncludeLoopback = url.IsLoopback });
+            _rtc = new RtcEndpoint(new RtcEndpointOptions { IncludeLoopback = url.IsLoopback });
             _certificate = RtcCertificate.Generate();
         }
 

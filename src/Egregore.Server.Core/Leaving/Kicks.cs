@@ -5,7 +5,7 @@ using Egregore.Server.Core.Sessions;
 
 namespace Egregore.Server.Core.Leaving;
 
-/// <summary>Removes the players in the <see cref="KickQueue"/>, and remembers why for those who were away.</summary>
+/// <summary>Removes the players in the <see cref="KickQueue"/>, and remembers the reason for absent ones.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>
 internal sealed class Kicks(
     AuthorityOptions options,

@@ -7,7 +7,7 @@ using Egregore.World.Replication;
 namespace Egregore.Server.Core.Replication;
 
 /// <summary>
-/// Keeps a body in the <see cref="InterestManager"/> for each seat that is in the world, and answers who sees whom.
+/// Keeps a body in the <see cref="InterestManager"/> for each seat that is in the world, and decides its visibility.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
 internal sealed class SeatBodies

@@ -410,7 +410,7 @@ internal sealed partial class ZoneRunner
             Name = session is { IsSpectator: false, Seat.Handle: not 0 } ? session.Name : "",
             AwayMs = awayMs ?? 0,
         };
-        // Without the seat's rows, the game's rule cannot tell whom it may see, or who may see it.
+        // Without the seat's rows, the game's rule cannot decide its visibility in either direction.
         if (_hidesPlayers && seat is not null)
             _seating.Leave(seat);
         if (seat is { Avatar.RunsBot: true })

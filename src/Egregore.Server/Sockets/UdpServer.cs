@@ -157,7 +157,7 @@ internal sealed partial class UdpServer : IDisposable
         try
         {
             _host = new RtcEndpoint(
-                new RtcHostOptions
+                new RtcEndpointOptions
                 {
                     Port = port,
                     Addresses = _addresses,

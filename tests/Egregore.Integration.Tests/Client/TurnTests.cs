@@ -68,7 +68,7 @@ public sealed class TurnTests
 #pragma warning disable CA5350 // coturn requires SHA-1.
         var password = HMACSHA1.HashData("north"u8, Encoding.UTF8.GetBytes(username));
 #pragma warning restore CA5350
-        using var host = new RtcEndpoint(new RtcHostOptions { Addresses = [IPAddress.Loopback] });
+        using var host = new RtcEndpoint(new RtcEndpointOptions { Addresses = [IPAddress.Loopback] });
         using var connection = new RtcPeerConnection(
             new RtcConfiguration
             {

@@ -11,7 +11,7 @@ internal static class Peers
 {
     public static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
-    public static RtcEndpoint LoopbackHost() => new(new RtcHostOptions { Addresses = [IPAddress.Loopback] });
+    public static RtcEndpoint LoopbackHost() => new(new RtcEndpointOptions { Addresses = [IPAddress.Loopback] });
 
     /// <summary>Carries descriptions and candidates between two ends, and waits until both are connected.</summary>
     public static Task ConnectAsync(RtcPeerConnection offerer, RtcPeerConnection answerer)
@@ -156,7 +156,7 @@ internal sealed class EchoPair : IDisposable
 
     public EchoPair(RtcConfiguration? configuration = null, bool portable = false, TimeProvider? time = null)
     {
-        var options = new RtcHostOptions
+        var options = new RtcEndpointOptions
         {
             Addresses = [IPAddress.Loopback],
             Portable = portable,

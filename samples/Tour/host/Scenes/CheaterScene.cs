@@ -38,7 +38,7 @@ internal sealed class CheaterScene(Relay relay, string room) : IScene
     {
         relay.RoundTripMs = RoundTripMs;
         using var http = ServerLogin.CreateHttpClient(relay.Address);
-        using var rtc = new RtcEndpoint(new RtcHostOptions { IncludeLoopback = true });
+        using var rtc = new RtcEndpoint(new RtcEndpointOptions { IncludeLoopback = true });
         using var frames = new PeriodicTimer(TimeSpan.FromMilliseconds(FrameMs));
         var login = new ServerLogin(http);
         var world = WorldDefinition.Of(new TourGame(), new WorldOptions { Seed = await login.SeedAsync(cancel) });

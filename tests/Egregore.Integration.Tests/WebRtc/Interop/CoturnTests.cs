@@ -173,7 +173,7 @@ public sealed class CoturnTests(CoturnFixture coturn, ChromiumFixture chromium, 
 
     private async Task RelayOnlyAsync(Func<string, Task<BrowserPeer>> open)
     {
-        using var host = new RtcEndpoint(new RtcHostOptions { Addresses = [IPAddress.Loopback] });
+        using var host = new RtcEndpoint(new RtcEndpointOptions { Addresses = [IPAddress.Loopback] });
         using var ours = new RtcPeerConnection(new RtcConfiguration { IceServers = [coturn.Udp] }, host);
         await using var page = await open(
             $$"""

@@ -31,7 +31,7 @@ public sealed class OtherPeersTests
 
     private static async Task EchoAsync(ProcessStartInfo start, bool weOffer, int largest, int lossPercent)
     {
-        using var host = new RtcEndpoint(new RtcHostOptions { IncludeLoopback = true });
+        using var host = new RtcEndpoint(new RtcEndpointOptions { IncludeLoopback = true });
         using var ours = new RtcPeerConnection(new(), host);
         start.ArgumentList.Add(weOffer ? "answer" : "offer");
         start.RedirectStandardInput = start.RedirectStandardOutput = true;

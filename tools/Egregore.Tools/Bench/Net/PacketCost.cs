@@ -14,7 +14,7 @@ internal sealed class PacketCost : IDisposable
     private const int WarmUpMs = 5_000;
     private const int RunMs = 3_000;
 
-    private readonly RtcEndpoint _rtc = new(new RtcHostOptions { Addresses = [IPAddress.Loopback] });
+    private readonly RtcEndpoint _rtc = new(new RtcEndpointOptions { Addresses = [IPAddress.Loopback] });
     private readonly RtcCertificate _certificate = RtcCertificate.Generate();
     private readonly byte[] _input = Envelope(Kind.Inputs, new byte[InputBytes]);
     private readonly Stack<IDisposable> _opened = new();

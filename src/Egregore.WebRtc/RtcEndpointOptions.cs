@@ -3,7 +3,7 @@ using System.Net;
 namespace Egregore.WebRtc;
 
 /// <summary>The addresses and bounds of an <see cref="RtcEndpoint"/>.</summary>
-public sealed record RtcHostOptions
+public sealed record RtcEndpointOptions
 {
     /// <summary>The UDP port, which all connections of the host share; 0 lets the system choose.</summary>
     public int Port { get; init; }
