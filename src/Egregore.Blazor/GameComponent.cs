@@ -100,7 +100,8 @@ public abstract class GameComponent : ComponentBase, IDisposable
         }
         catch (Exception e) when (e is ReducerRejectedException or InvalidOperationException)
         {
-            (error, _failedCall) = (e.Message, number);
+            error = e.Message;
+            _failedCall = number;
         }
 
         // A rejection can overtake the answers to earlier calls.

@@ -35,7 +35,8 @@ internal sealed class BrowserClient
     )
     {
         _game = game;
-        (_modules, _tables) = (modules, tables);
+        _modules = modules;
+        _tables = tables;
         NowMs = nowMs;
         Core = new ClientCore(
             Crypto.PublicKey(),

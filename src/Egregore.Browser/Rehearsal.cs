@@ -62,7 +62,9 @@ internal sealed class Rehearsal
     {
         if (_stages.Count == 0)
             return false;
-        (_reached, _isAbandoned, _startMs) = (0, false, Environment.TickCount64);
+        _reached = 0;
+        _isAbandoned = false;
+        _startMs = Environment.TickCount64;
         _endMs = _startMs + SliceMs;
         Checkpoint.Reached = OnCheckpoint;
         try
@@ -111,7 +113,8 @@ internal sealed class Rehearsal
             _endMs = nowMs + Math.Max(SliceMs, nowMs - _startMs);
         if (_reached <= _warm || nowMs < _endMs)
             return;
-        (_warm, _isAbandoned) = (_reached, true);
+        _warm = _reached;
+        _isAbandoned = true;
         throw new OperationCanceledException();
     }
 }

@@ -15,7 +15,8 @@ internal sealed class RowFeed
     /// <param name="records">Receives the changes.</param>
     public RowFeed(ClientCache cache, string[] tables, FrameRecords records)
     {
-        (_cache, _records) = (cache, records);
+        _cache = cache;
+        _records = records;
         for (var i = 0; i < tables.Length; i++)
             Watch(tables[i], i);
         cache.Forward(

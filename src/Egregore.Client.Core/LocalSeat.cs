@@ -86,7 +86,8 @@ public sealed class LocalSeat
     /// <summary>Call it for each new connection, before any call is sent.</summary>
     internal void Rejoin()
     {
-        (_prediction.IsJoining, _helloDueMs) = (true, 0);
+        _prediction.IsJoining = true;
+        _helloDueMs = 0;
         SendHelloIfDue();
     }
 

@@ -53,7 +53,9 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     )
         : base(game, seed, room)
     {
-        (_http, _key, _time) = (http, key, time);
+        _http = http;
+        _key = key;
+        _time = time;
         (_startMs, _startStamp) = (time.GetUtcNow().ToUnixTimeMilliseconds(), time.GetTimestamp());
         var joining = new ClientCoreOptions
         {

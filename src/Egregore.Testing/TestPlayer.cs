@@ -16,7 +16,8 @@ public sealed partial class TestPlayer : PlayerClient
     internal TestPlayer(TestWorld world, VirtualClient client, Game game, string name, string room, Entry entry)
         : base(game, world.Options.Server.Seed, room)
     {
-        (_world, Client) = (world, client);
+        _world = world;
+        Client = client;
         _motion = (IMotion)Definition.Motion!;
         FrameMs = 1_000.0 / _motion.TickRateHz;
         var options = new ClientCoreOptions

@@ -23,7 +23,9 @@ public sealed class TestSearch
 
     internal TestSearch(TestWorld world, string name, EcdsaP256 key, object? options, MatchParty? party, int seats = 1)
     {
-        (_world, _name, _key) = (world, name, key);
+        _world = world;
+        _name = name;
+        _key = key;
         _request = new(
             PeerId.FromPublicKey(world.PlayerKeyOf(key)),
             world.NextAddress(),
@@ -101,7 +103,9 @@ public sealed class TestSearch
         {
             _player.Client.End();
             _request = _request with { Id = $"{_world.Random.NextUInt64()}" };
-            (_player, Room, _server) = (null, null, null);
+            _player = null;
+            Room = null;
+            _server = null;
             _attempts++;
         }
 

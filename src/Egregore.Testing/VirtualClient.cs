@@ -120,7 +120,8 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     {
         Flush();
         Connection?.CloseFromClient();
-        (Connection, HasEnded) = (null, true);
+        Connection = null;
+        HasEnded = true;
         foreach (var peer in _links.Keys.Order().ToArray())
             HangUp(peer);
     }

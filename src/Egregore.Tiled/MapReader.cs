@@ -207,7 +207,8 @@ internal sealed class MapReader
             return 0;
         if (layer.IsVisible && tile.Frames is null)
         {
-            (tile.IsDrawn, tile.Frames) = (true, []);
+            tile.IsDrawn = true;
+            tile.Frames = [];
             foreach (var frame in tile.Source?.Child("animation")?.Children ?? [])
             {
                 if (Use(tile.Set, frame.Integer("tileid")) is not { } shown)

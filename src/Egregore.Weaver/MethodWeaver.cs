@@ -116,7 +116,8 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
         var (resume, exit) = (counter.Call("Resume"), Create(OpCodes.Ret));
         foreach (var instruction in original.Where(one => one.OpCode.Code == Code.Ret))
         {
-            (instruction.OpCode, instruction.Operand) = (OpCodes.Leave, exit);
+            instruction.OpCode = OpCodes.Leave;
+            instruction.Operand = exit;
         }
         _il.Append(resume);
         _il.Append(Create(OpCodes.Endfinally));
@@ -189,8 +190,10 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
                 Create(OpCodes.Endfilter),
                 cast
             );
-            (handler.HandlerType, handler.CatchType) = (ExceptionHandlerType.Filter, null);
-            (handler.FilterStart, handler.HandlerStart) = (start, cast);
+            handler.HandlerType = ExceptionHandlerType.Filter;
+            handler.CatchType = null;
+            handler.FilterStart = start;
+            handler.HandlerStart = cast;
         }
         Before(start, Create(OpCodes.Ldloc, depth), Site(start), counter.Call("Caught"));
     }
@@ -343,7 +346,8 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
         {
             _moved[original] = copy = Create(OpCodes.Nop);
             (copy.OpCode, copy.Operand) = (original.OpCode, original.Operand);
-            (original.OpCode, original.Operand) = (OpCodes.Nop, null);
+            original.OpCode = OpCodes.Nop;
+            original.Operand = null;
             _il.InsertAfter(original, copy);
         }
         After(copy.Previous, code);

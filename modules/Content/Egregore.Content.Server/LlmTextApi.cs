@@ -55,7 +55,8 @@ internal sealed class LlmTextApi(LlmTextWriter writer) : IDisposable
         }
         else if (await writer.WriteAsync(asset, context.RequestAborted) is { } rewritten)
         {
-            (context.Response.StatusCode, context.Response.ContentType) = (StatusCodes.Status200OK, Bytes);
+            context.Response.StatusCode = StatusCodes.Status200OK;
+            context.Response.ContentType = Bytes;
             await context.Response.Body.WriteAsync(rewritten.ToArray(), context.RequestAborted);
         }
     }

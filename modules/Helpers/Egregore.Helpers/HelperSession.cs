@@ -90,7 +90,8 @@ internal sealed class HelperSession(ModuleSocket socket, WorkService host) : ISo
 
     public void SendStanding()
     {
-        (_isStandingStale, _standingSentMs) = (false, host.NowMs);
+        _isStandingStale = false;
+        _standingSentMs = host.NowMs;
         var standing = host.Read((coordinator, nowUs) => coordinator.StandingOf(Entry!.Profile.Owner, nowUs))!;
         if (standing.BannedMs > 0)
             host.RecordRefusal(this, default, "Banned", standing.Reason);

@@ -24,7 +24,8 @@ internal sealed class KernelThreads : IDisposable
         _threads = [.. Enumerable.Range(0, count).Select(i => new Thread(Loop, StackBytes) { Name = $"kernel {i}" })];
         foreach (var thread in _threads)
         {
-            (thread.IsBackground, thread.Priority) = (true, ThreadPriority.BelowNormal);
+            thread.IsBackground = true;
+            thread.Priority = ThreadPriority.BelowNormal;
             thread.Start();
         }
 

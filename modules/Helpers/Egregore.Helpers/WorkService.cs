@@ -85,7 +85,8 @@ internal sealed partial class WorkService : IWorkService, IHostedService, IDispo
             () => Read((work, nowUs) => StandingFile.Write(work, Credits, nowUs, NowMs * 1_000)),
             log
         );
-        (_drain, _folder) = (drain, server.DataFolder);
+        _drain = drain;
+        _folder = server.DataFolder;
     }
 
     public KernelLibrary Library { get; }

@@ -28,7 +28,8 @@ public sealed class PathGrid
         bool diagonal = true
     )
     {
-        (Width, Height) = (width, height);
+        Width = width;
+        Height = height;
         var rules = new GridPathRules(width, height)
         {
             ClimbMax = climbMax,

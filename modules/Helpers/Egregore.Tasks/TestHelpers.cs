@@ -30,7 +30,8 @@ public sealed class TestHelper : IHelperLink
 
     internal TestHelper(TestHelpers host, PeerId owner, HelperTier tier, TestHelperKind kind)
     {
-        (_host, Kind) = (host, kind);
+        _host = host;
+        Kind = kind;
         _entry = host.Coordinator.Join(new HelperProfile(owner, Slots, tier), this, host.NowUs)!;
         Send(Protocol.Kind.WorkPark, new WorkPark { Slots = Slots }.ToArray());
     }

@@ -130,7 +130,8 @@ internal sealed class FolderStore : IDisposable
         try
         {
             writing.GetAwaiter().GetResult();
-            (_stored, Problem) = (_taken, null);
+            _stored = _taken;
+            Problem = null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

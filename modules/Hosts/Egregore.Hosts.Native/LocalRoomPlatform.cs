@@ -41,7 +41,9 @@ internal sealed class LocalRoomPlatform : IGameClientPlatform, IPipeListener
         FolderStore? store
     )
     {
-        (_key, _clock, _store) = (key, clock, store);
+        _key = key;
+        _clock = clock;
+        _store = store;
         var setup = new DeviceSetup(
             newGame,
             room,

@@ -60,7 +60,8 @@ internal sealed class DevicePipe(PeerId player, IPipeListener listener)
         public PipeConnection(DevicePipe pipe, IConnectionTransport world, PeerId player)
             : base(world, player.ToString())
         {
-            (_pipe, VerifiedDevice) = (pipe, player);
+            _pipe = pipe;
+            VerifiedDevice = player;
             Open();
             _hasSlot = world.Slots.TryTake(Address) == SlotResult.Taken;
             if (!_hasSlot)

@@ -26,7 +26,9 @@ internal sealed class DeviceSaves
     /// <summary>Adds the saves that were made among friends to the table, so that the game can delete them.</summary>
     public DeviceSaves(DeviceFiles files, SharedData shared, PeerId owner, int slots)
     {
-        (_files, _shared, _owner) = (files, shared, owner);
+        _files = files;
+        _shared = shared;
+        _owner = owner;
         _table = shared.Rows.Db.Find(Saves.TableName)!.Definition.Id;
         _slots = ReadSlots();
         for (var slot = 0; slot < slots; slot++)
@@ -73,7 +75,8 @@ internal sealed class DeviceSaves
             _files[KeyOf(_owner, save.Slot, "info")] = Describe(save);
         }
 
-        (_slots, _hasChanged) = (slots, false);
+        _slots = slots;
+        _hasChanged = false;
     }
 
     private static string KeyOf(PeerId owner, int slot, string part) => $"saves/{owner}/{slot}/{part}";

@@ -34,7 +34,8 @@ internal sealed class DeviceStorage
     /// <exception cref="FormatException">The key of a shared entry is damaged.</exception>
     public DeviceStorage(DeviceFiles files, string room, bool isNew)
     {
-        (_files, _room) = (files, room);
+        _files = files;
+        _room = room;
         if (isNew || files[Heads + room] is [.., 1])
             Delete(room);
         var others = files.Under(Heads).FindAll(head => head.Name != room);

@@ -26,7 +26,8 @@ internal sealed class PaymentSystem : IDisposable
 
     public PaymentSystem(PaymentOptions options, IReadOnlyList<Product> products, PaymentEnvironment host)
     {
-        (Options, _host) = (options, host);
+        Options = options;
+        _host = host;
         IPaymentProvider manual = new ManualProvider();
         var provider = options.Provider == PaymentProvider.Stripe ? new StripeProvider(options, host.Http) : manual;
         Deposits = new(Database, options, provider, Failures);

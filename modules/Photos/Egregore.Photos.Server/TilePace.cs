@@ -33,7 +33,8 @@ internal sealed class TilePace
     /// <summary>Records the result of a tile that was submitted at <paramref name="submittedMs"/>.</summary>
     public void Answered(long submittedMs, long nowMs)
     {
-        (_answeredMs, _silentRounds) = (nowMs, 0);
+        _answeredMs = nowMs;
+        _silentRounds = 0;
         if (nowMs - submittedMs < DeadlineMs / 4)
             Window++;
         else if (nowMs - submittedMs > DeadlineMs / 2)

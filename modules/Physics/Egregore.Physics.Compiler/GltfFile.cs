@@ -29,7 +29,8 @@ internal sealed class GltfFile
     {
         var folder = Path.GetDirectoryName(path) + Path.DirectorySeparatorChar;
         var context = ReadContext.Create(uri => Read(Path.GetFullPath(Uri.UnescapeDataString(uri), folder)));
-        (context.Validation, context.JsonPreprocessor) = (ValidationMode.Skip, KeepGeometry);
+        context.Validation = ValidationMode.Skip;
+        context.JsonPreprocessor = KeepGeometry;
         _model = context.ReadSchema2(new MemoryStream(Read(path)));
 
         byte[] Read(string file)

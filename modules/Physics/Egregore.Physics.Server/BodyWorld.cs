@@ -56,7 +56,9 @@ internal sealed class BodyWorld : IBodies
     public BodyWorld(CascadeTuning tuning, Transactor transactor, IIslandWork work)
     {
         var index = (BodyIndex)transactor.Db.Obstacles!;
-        (_transactor, _index, _tuning) = (transactor, index, tuning);
+        _transactor = transactor;
+        _index = index;
+        _tuning = tuning;
         _walls = new Walls(index.Surroundings, transactor, tuning);
         _players = new NearPlayers(transactor, index, _walls, tuning);
         _writer = new MoveWriter(transactor);

@@ -180,7 +180,8 @@ internal sealed class Cascade(IBodies bodies, IIslandWork work, CascadeTuning tu
             _dueMs = Math.Max(_touched.Count == 0 ? 0 : _dueMs, nowMs + tuning.FirstFrameMs);
         else if (_committedFrame - _changedFrame is > 0 and <= BusyFrames)
             _busyUntilFrame = _committedFrame + BusyFrames;
-        (_changedFrame, _isKicked) = (_committedFrame, false);
+        _changedFrame = _committedFrame;
+        _isKicked = false;
         DiscardFrom(1);
         foreach (var body in _awake)
         {

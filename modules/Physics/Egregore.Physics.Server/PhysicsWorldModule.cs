@@ -42,7 +42,8 @@ internal sealed class PhysicsWorldModule : WorldModule, IIslandWork
 
     public PhysicsWorldModule(CascadeTuning tuning, IWorkService work, IWorldModuleContext world)
     {
-        (_world, _work) = (world, work);
+        _world = world;
+        _work = work;
         _bodies = new BodyWorld(tuning, world.Transactor, this);
         _cascade = _bodies.Cascade;
     }

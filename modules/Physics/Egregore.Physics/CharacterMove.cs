@@ -312,7 +312,8 @@ internal struct CharacterMove(Character character, in CharacterState state, Vec 
             var travel = Travel(scene[index], Feet);
             if (distance + travel.Dot(new Vec(normal)) > Contact || travel.IsZero)
                 continue;
-            (carried, hasCarrier) = (travel, true);
+            carried = travel;
+            hasCarrier = true;
             Release(scene, index);
         }
 

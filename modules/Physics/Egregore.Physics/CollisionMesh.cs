@@ -33,7 +33,8 @@ public sealed class CollisionMesh
         foreach (var vertex in vertices)
             bounds = bounds.With(Aabb.Around(new Vec(vertex), default));
 
-        (Name, _indices) = (name, indices);
+        Name = name;
+        _indices = indices;
         Id = Fnv.Add(Fnv.Start, MemoryMarshal.AsBytes(name.AsSpan())) | 1;
         Centre = ((bounds.Min + bounds.Max) * 0.5).ToPosition();
         // The margin covers the rounding of the centre and of the size.

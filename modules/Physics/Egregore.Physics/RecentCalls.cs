@@ -39,7 +39,8 @@ internal sealed class RecentCalls
 
         public void Set(ReadOnlySpan<byte> input, ReadOnlySpan<byte> output)
         {
-            (_outputBytes, _inputBytes) = (output.Length, input.Length);
+            _outputBytes = output.Length;
+            _inputBytes = input.Length;
             if (_bytes.Length < _outputBytes + _inputBytes)
                 _bytes = new byte[_outputBytes + _inputBytes];
             output.CopyTo(_bytes);

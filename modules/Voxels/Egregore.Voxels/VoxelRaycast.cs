@@ -80,7 +80,9 @@ public static class VoxelRaycast
             var t = Math.Min(tx, Math.Min(ty, tz));
             if (t > end)
                 return false;
-            (nx, ny, nz) = (0, 0, 0);
+            nx = 0;
+            ny = 0;
+            nz = 0;
             if (t == tx)
             {
                 cx += Math.Sign(dx);

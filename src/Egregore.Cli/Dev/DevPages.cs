@@ -156,7 +156,8 @@ internal sealed class DevPages(string folder) : IStartupFilter, ILoggerProvider,
             : html.Length;
         if (response.StatusCode == StatusCodes.Status200OK)
             html = html.Insert(at, $"<script src=\"{Prefix}/client.js\"></script>");
-        (response.ContentLength, response.Headers.ETag) = (null, default);
+        response.ContentLength = null;
+        response.Headers.ETag = default;
         await response.WriteAsync(html);
     }
 

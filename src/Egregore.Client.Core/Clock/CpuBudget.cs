@@ -90,7 +90,8 @@ public sealed class CpuBudget
 
     private void StepDown()
     {
-        (_debtMs, _window) = (0, default);
+        _debtMs = 0;
+        _window = default;
         ref var last = ref _attempts[(int)++_affordable];
         var hasFailed = last.AtMs > 0 && _nowMs - last.AtMs < BackoffMsMin;
         last.BackoffMs = hasFailed ? Math.Clamp(2 * last.BackoffMs, BackoffMsMin, BackoffMsMax) : 0;
@@ -103,7 +104,9 @@ public sealed class CpuBudget
         var isDue = _nowMs >= last.AtMs + last.BackoffMs || share < ReliefFraction * last.Share;
         if (_affordable == PredictionLevel.Full || share > CalmFraction || !isDue)
             return;
-        (last.AtMs, last.Share, _debtMs) = (_nowMs, share, 0);
+        last.AtMs = _nowMs;
+        last.Share = share;
+        _debtMs = 0;
         _affordable--;
     }
 

@@ -224,7 +224,8 @@ internal sealed class InputExchange(ClientContext context, ServerSession server,
     {
         if (_suspectTick == 0 || _signed.Message is not { } message || _signed.LastTick < _suspectTick)
             return null;
-        (_suspectTick, _signed) = (0, default);
+        _suspectTick = 0;
+        _signed = default;
         return message;
     }
 

@@ -49,7 +49,8 @@ internal sealed class LinkPermissions(
 
     public void OnWelcome(Welcome welcome)
     {
-        (_policy, _hasTurn) = (welcome.Links, false);
+        _policy = welcome.Links;
+        _hasTurn = false;
         HasStrangers = HasStrangers == true || welcome.HasStrangers;
         foreach (var url in welcome.IceServers)
             _hasTurn |= url.StartsWith("turn", StringComparison.Ordinal);

@@ -35,7 +35,10 @@ internal sealed class PeerNetwork : IMeshPlatform
         ulong seed
     )
     {
-        (_context, _server, _crypto, _neighbours) = (context, server, crypto, neighbours);
+        _context = context;
+        _server = server;
+        _crypto = crypto;
+        _neighbours = neighbours;
         // In a rollback room, every player needs the inputs of all others.
         Mesh = context.World.IsRollback
             ? new MeshNode(this, name, seed, InputDigest.SlotsMax, RollbackRetryMsMax)

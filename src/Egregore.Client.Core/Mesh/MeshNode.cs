@@ -167,7 +167,10 @@ public sealed class MeshNode
 
         if (kind == LinkKind.Direct)
         {
-            (link.IsDirect, link.IsConfirmed, link.RttMs, member.Failures) = (true, false, -1, 0);
+            link.IsDirect = true;
+            link.IsConfirmed = false;
+            link.RttMs = -1;
+            member.Failures = 0;
             _chooser.EndDial(member);
         }
 
@@ -206,7 +209,8 @@ public sealed class MeshNode
         if (_members.Find(peer) is not { Link: not { IsDirect: true } } member)
             return;
         _chooser.EndDial(member);
-        (member.Failures, member.RetryMs) = (0, 0);
+        member.Failures = 0;
+        member.RetryMs = 0;
     }
 
     /// <summary>Sends a goodbye over all links, and closes them. The node can be used again.</summary>

@@ -33,7 +33,11 @@ public sealed class ClientModules
         ulong seed
     )
     {
-        (_context, _server, _pacer, _network, _neighbours) = (context, server, pacer, network, neighbours);
+        _context = context;
+        _server = server;
+        _pacer = pacer;
+        _network = network;
+        _neighbours = neighbours;
         (Crypto, Random) = (crypto, new DeterministicRandom(seed));
     }
 

@@ -159,7 +159,8 @@ internal sealed class Interest(
         exchange?.OnServerState(neighbour, tick, isPredictable: !isFirst && (changed & AvatarMarks.Edits) == 0);
         if (marks.HasFlag(AvatarMarks.Suspected))
             exchange?.OnSuspected();
-        (neighbour.ServerTick, neighbour.Marks) = (tick, marks);
+        neighbour.ServerTick = tick;
+        neighbour.Marks = marks;
         neighbour.Track.SetBase(tick, neighbour.ServerState, !isFirst && (changed & AvatarMarks.Teleports) != 0);
         context.Cache.States.Set(neighbour.Peer, neighbour.Track.Newest);
     }

@@ -82,7 +82,8 @@ public sealed class MotionTrack : LinkedSeat
         {
             if (field == value)
                 return;
-            (field, IsStale) = (value, true);
+            field = value;
+            IsStale = true;
             // A decoy may have run for more ticks than the track holds.
             _base.CopyTo(Slot(_baseTick));
             (_oldestTick, _computedTick) = (Math.Min(_oldestTick, _baseTick), _baseTick);

@@ -49,14 +49,19 @@ public sealed class RollbackClient
         GameEvents events
     )
     {
-        (_context, _server, _prediction) = (context, server, prediction);
-        (_neighbours, _exchanges, _events) = (neighbours, exchanges, events);
+        _context = context;
+        _server = server;
+        _prediction = prediction;
+        _neighbours = neighbours;
+        _exchanges = exchanges;
+        _events = events;
         _payload = new byte[InputDigest.SizeMax + InputRuns.SizeMax(_context.Motion.InputSizeBytes)];
         _isAhead = player => _exchanges?.Find(player) is { State: ExchangeState.Ahead };
         Replica = _context.Cache.BeginRollback();
         Replica.Stepped = OnStepped;
         Check = new HostCheck(context, server, Replica, warning => Warned?.Invoke(warning));
-        (Replica.RanInput, Replica.Compared) = (Check.OnInput, Check.OnChecksum);
+        Replica.RanInput = Check.OnInput;
+        Replica.Compared = Check.OnChecksum;
     }
 
     /// <summary>Gets what looks like cheating by the host; each kind at most once in ten seconds.</summary>

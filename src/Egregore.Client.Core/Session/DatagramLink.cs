@@ -53,8 +53,12 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
         if (_state >= State.Dialing)
             context.Platform.HangUp(default);
         _state = welcome is { TakesDatagrams: true } ? State.Waiting : State.Unavailable;
-        (_dueMs, _retryMs, _applied, _needsAck) = (0, RetryMsMin, default, false);
-        (_rows, _ackedRows) = (default, 0);
+        _dueMs = 0;
+        _retryMs = RetryMsMin;
+        _applied = default;
+        _needsAck = false;
+        _rows = default;
+        _ackedRows = 0;
         RepeatMs = (int)Math.Max(14, 2_800 / (welcome?.MessagesPerSecond is > 0 and var rate ? rate : uint.MaxValue));
     }
 
@@ -162,7 +166,9 @@ internal sealed class DatagramLink(ClientContext context, ServerSession server)
 
     private Span<byte> WriteAck(Span<byte> buffer)
     {
-        (_needsAck, _ackedMs, _ackedRows) = (false, context.NowMs, _rows.Newest);
+        _needsAck = false;
+        _ackedMs = context.NowMs;
+        _ackedRows = _rows.Newest;
         ReadOnlySpan<uint> words = [_applied.Newest, _applied.Bits, _rows.Newest, _rows.Bits, context.Cache.Delta];
         var payload = MemoryMarshal.AsBytes(context.Cache.Delta > 0 ? words : words[..2]);
         return buffer[..EnvelopeCodec.Write(buffer, Kind.SnapshotAck, 0, payload)];

@@ -106,10 +106,13 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     {
         State = ConnectionState.Greeting;
         // A hello asks for an answer, as a ping does.
-        (_isPingOpen, _listenedAtMs, _helloMs) = (true, context.NowMs, context.NowMs);
+        _isPingOpen = true;
+        _listenedAtMs = context.NowMs;
+        _helloMs = context.NowMs;
         _silenceMs = 0;
         _sequence = 0;
-        (RttMs, _askedLevel) = (-1, null);
+        RttMs = -1;
+        _askedLevel = null;
         var hello = new Hello
         {
             Ticket = ticket,
@@ -166,7 +169,8 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     public bool OnWelcome(Welcome welcome)
     {
         var isSameSession = Id != 0 && Id == welcome.Session;
-        (State, _liveAtMs) = (ConnectionState.Live, context.NowMs);
+        State = ConnectionState.Live;
+        _liveAtMs = context.NowMs;
         Refusal = null;
         Id = welcome.Session;
         SendRateHz = Math.Max(1, (int)welcome.TickRateHz);
@@ -179,7 +183,8 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
         if (!prediction.HasBegun)
             prediction.Lead.Restart(timeMs - _helloMs, OffsetMs, context.NowMs);
         _minRttMs = long.MaxValue / 2;
-        (_pingAtMs, _burstLeft) = (0, BurstPings);
+        _pingAtMs = 0;
+        _burstLeft = BurstPings;
         return isSameSession;
     }
 
@@ -203,7 +208,8 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
 
     public void AskForLevel(PredictionLevel level)
     {
-        (_askedLevel, _askedMs) = (level, context.NowMs);
+        _askedLevel = level;
+        _askedMs = context.NowMs;
         Send(Kind.Prediction, [(byte)level]);
     }
 

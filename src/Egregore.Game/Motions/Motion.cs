@@ -167,7 +167,8 @@ public abstract class Motion<
         if (motion._tickRateHz == rateHz)
             return motion;
         motion = (Motion<TState, TInput>)MemberwiseClone();
-        (motion._tickRateHz, motion._atOtherRate) = (rateHz, null);
+        motion._tickRateHz = rateHz;
+        motion._atOtherRate = null;
         return _atOtherRate = motion;
     }
 

@@ -36,7 +36,8 @@ public sealed partial class YarnProgram
         DeclareImplicitly(statements);
         foreach (var step in _steps)
         {
-            (_node, _lineNumber) = (step.Node, step.Statement.LineNumber);
+            _node = step.Node;
+            _lineNumber = step.Statement.LineNumber;
             Check(step.Statement);
         }
     }

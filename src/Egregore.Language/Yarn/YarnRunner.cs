@@ -68,7 +68,8 @@ public sealed class YarnRunner(YarnProgram program, IYarnContext host)
     public YarnTurn Start(string title)
     {
         var node = program.NodeOf(title) ?? throw new YarnException($"There is no Yarn node titled {title}.");
-        (_detours, _operations) = ([], 0);
+        _detours = [];
+        _operations = 0;
         OnEnter?.Invoke(title);
         return Run(node, node.Start);
     }
@@ -103,7 +104,8 @@ public sealed class YarnRunner(YarnProgram program, IYarnContext host)
     private YarnTurn Run(YarnProgram.Node node, int next)
     {
         var lines = ImmutableArray.CreateBuilder<YarnSpeech>();
-        (_waitMs, _waitedMs) = (0, 0);
+        _waitMs = 0;
+        _waitedMs = 0;
         for (var steps = 0; steps < StepsMax; steps++)
         {
             if (next == YarnProgram.End)

@@ -112,7 +112,8 @@ internal sealed class PlayerInputs : IInputSource
             if (entry.RunTick > tick)
                 break;
             _latch.Sample(InputAt(next));
-            (_latchedTick, _latchedInTick) = (next, tick);
+            _latchedTick = next;
+            _latchedInTick = tick;
         }
 
         if (tick - _latchedInTick > (_session.Connection is null ? _graceTicks : _holdTicks))
@@ -133,7 +134,8 @@ internal sealed class PlayerInputs : IInputSource
         {
             if (checksum != 0 && checksum != _simulation.ChecksumOf(_session.Seat.Avatar!))
                 Correction.Request();
-            (_verifiedTick, _isUnverified) = (tick, false);
+            _verifiedTick = tick;
+            _isUnverified = false;
         }
         // A client that predicts a change sends heartbeats.
         else if (_isUnverified && tick - _verifiedTick > _uncheckedTicks)

@@ -19,7 +19,8 @@ internal sealed class PositionHistory(IMotion motion, int ticks)
     {
         if (tick > _newestTick + 1 || avatar.Teleports != _teleports)
             _oldestTick = tick;
-        (_newestTick, _teleports) = (tick, avatar.Teleports);
+        _newestTick = tick;
+        _teleports = avatar.Teleports;
         _positions[tick % ticks] = motion.Position(avatar.State);
     }
 

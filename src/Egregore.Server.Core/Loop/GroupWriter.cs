@@ -39,7 +39,8 @@ internal sealed class GroupWriter : IDisposable
     {
         _store = store;
         _time = time;
-        (_done, _onSharedCommit) = (done, OnSharedCommit);
+        _done = done;
+        _onSharedCommit = OnSharedCommit;
         _loop = scheduler.Add(Iterate, () => _snapshot is null ? Timeout.Infinite : 0);
         _loop.Join();
     }

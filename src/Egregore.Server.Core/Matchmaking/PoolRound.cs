@@ -221,7 +221,8 @@ internal sealed class PoolRound
 
         private void Move(int below, int above)
         {
-            (_below, _above) = (below, above);
+            _below = below;
+            _above = above;
             var (down, up) = (_center - _skills[below], _skills[above] - _center);
             _isAbove = up <= down;
             Distance = _isAbove ? up : down;

@@ -93,7 +93,10 @@ internal sealed class InterestManager
     /// <param name="packedBytes">The size of a packed state, without its position.</param>
     public InterestManager(InterestOptions options, int capacity, int rateHz, int packedBytes)
     {
-        (_options, _capacity, _rateHz, _packedBytes) = (options, capacity, rateHz, packedBytes);
+        _options = options;
+        _capacity = capacity;
+        _rateHz = rateHz;
+        _packedBytes = packedBytes;
         var slots = capacity + 1;
         _grid = new InterestGrid(capacity);
         _viewers = new InterestViewer?[slots];

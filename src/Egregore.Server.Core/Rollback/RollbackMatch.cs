@@ -239,7 +239,9 @@ internal sealed class RollbackMatch
                 viewer.SocketTick = Recorder.Tick;
             }
 
-            (viewer.SentTick, viewer.SentMs, viewer.NeedsSocket) = (Recorder.Tick, nowMs, false);
+            viewer.SentTick = Recorder.Tick;
+            viewer.SentMs = nowMs;
+            viewer.NeedsSocket = false;
         }
 
         if (!needsKeyframe)

@@ -164,7 +164,9 @@ internal abstract class DatagramPath(Connection connection, IConnectionTransport
     {
         if (!_isOpen)
             ServerMeter.DatagramChannels.Add(1);
-        (_isOpen, _hasReplied, connection.LastReceivedMs) = (true, false, host.NowMs);
+        _isOpen = true;
+        _hasReplied = false;
+        connection.LastReceivedMs = host.NowMs;
         BytesReceived += HeaderBytes + datagram.Length;
         lock (connection.Reading)
         {

@@ -61,8 +61,12 @@ internal sealed class SharedLink : ISharedTables
 
     public SharedLink(SharedData shared, Transactor transactor, string name, IJournalStore store, SharedOptions options)
     {
-        (_shared, _rows, _transactor) = (shared, shared.Rows, transactor);
-        (_name, _store, _options) = (name, store, options);
+        _shared = shared;
+        _rows = shared.Rows;
+        _transactor = transactor;
+        _name = name;
+        _store = store;
+        _options = options;
         _onNews = () =>
         {
             _hasNews = true;
@@ -111,7 +115,8 @@ internal sealed class SharedLink : ISharedTables
     {
         if (!_isExpectingNews || !_hasNews)
             return false;
-        (_isExpectingNews, _hasNews) = (false, false);
+        _isExpectingNews = false;
+        _hasNews = false;
         return true;
     }
 
@@ -131,7 +136,10 @@ internal sealed class SharedLink : ISharedTables
     {
         // What follows from a rejection, such as the removal of a scheduled call, depends on what was read for it.
         _dependency = _wasRejected && _dependency is { State: CommitState.Pending } ? _dependency : null;
-        (_mayLag, _refusal, _wasRejected, WasUsed) = (mayLag, null, false, false);
+        _mayLag = mayLag;
+        _refusal = null;
+        _wasRejected = false;
+        WasUsed = false;
     }
 
     public Database Open(TableDefinition table)
@@ -262,7 +270,8 @@ internal sealed class SharedLink : ISharedTables
 
         _pending.Clear();
         (_failedGroup, _probeAtMs) = (_transactor.Journal.NextGroup, _transactor.WorldTimeMs + ProbeEveryMs);
-        (Awaited, _hasNews) = (null, true);
+        Awaited = null;
+        _hasNews = true;
         Mirror.Reload();
         Leaderboards?.Reload();
     }

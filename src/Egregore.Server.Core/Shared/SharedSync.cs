@@ -82,7 +82,12 @@ internal sealed partial class SharedSync
         ILogger log
     )
     {
-        (_gate, _rows, _store, _pollMs, _time, _log) = (gate, rows, store, pollMs, time, log);
+        _gate = gate;
+        _rows = rows;
+        _store = store;
+        _pollMs = pollMs;
+        _time = time;
+        _log = log;
         _startedAt = time.GetTimestamp();
         _loop = scheduler.Add(Iterate, WaitMs);
     }
@@ -304,7 +309,9 @@ internal sealed partial class SharedSync
             foreach (var entry in write.Entries.Where(entry => WorldRecords.IsKey(entry.Key)))
                 _rows.Cache.Update(entry.Key, entry.Value);
             commit.End(CommitState.Durable);
-            (_sent, _position, _writeProblem) = (null, write.Record.End, null);
+            _sent = null;
+            _position = write.Record.End;
+            _writeProblem = null;
         }
 
         // Changes that were made without the lease, or before another node's commit, can never be stored.
@@ -391,7 +398,10 @@ internal sealed partial class SharedSync
         lock (_gate)
         {
             _rows.Reset(reply.Entries);
-            (_position, _rows.LastStamp, _mustReload, _readProblem) = (reply.Position, reply.Position, false, null);
+            _position = reply.Position;
+            _rows.LastStamp = reply.Position;
+            _mustReload = false;
+            _readProblem = null;
         }
     }
 
@@ -409,7 +419,8 @@ internal sealed partial class SharedSync
         if (_isInDoubt && NowMs - _sent!.Value.AtMs > DoubtMsMax)
         {
             FailPending(CommitState.Unknown);
-            (_isInDoubt, _mustReload) = (false, true);
+            _isInDoubt = false;
+            _mustReload = true;
         }
     }
 
@@ -427,7 +438,8 @@ internal sealed partial class SharedSync
             commit.End(state);
         }
 
-        (_open, _sent) = (null, null);
+        _open = null;
+        _sent = null;
     }
 
     private void End(string reason)
@@ -435,7 +447,8 @@ internal sealed partial class SharedSync
         lock (_gate)
         {
             FailPending(_isInDoubt ? CommitState.Unknown : CommitState.Failed);
-            (_readProblem, _hasEnded) = (reason, true);
+            _readProblem = reason;
+            _hasEnded = true;
         }
     }
 

@@ -185,7 +185,8 @@ internal sealed partial class ZoneRunner
             if (latest != neighbour.GhostsSentMs || nowMs - neighbour.SentMs >= GhostIntervalMs)
             {
                 ghosts = new ZoneGhostList { Bodies = [.. _dueGhosts.Select(Write)] };
-                (neighbour.GhostsSentMs, neighbour.SentMs) = (latest, nowMs);
+                neighbour.GhostsSentMs = latest;
+                neighbour.SentMs = nowMs;
             }
         }
 

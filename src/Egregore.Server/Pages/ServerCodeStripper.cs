@@ -150,7 +150,8 @@ internal sealed class ServerCodeStripper
         {
             RemoveWhere(module.Types, type => !live.Contains(type));
             RemoveWhere(module.Resources, resource => IsServerResource(resource.Name));
-            (module.EntryPoint, module.Kind) = (null, ModuleKind.Dll);
+            module.EntryPoint = null;
+            module.Kind = ModuleKind.Dll;
         }
 
         MethodDefinition? IfLive(MethodDefinition? method) =>

@@ -257,7 +257,8 @@ internal sealed class SendQueue
             );
             _buffer.AsSpan(0, length).CopyTo(larger);
             Release();
-            (_buffer, _length) = (larger, length);
+            _buffer = larger;
+            _length = length;
         }
 
         return true;

@@ -146,7 +146,8 @@ internal sealed class Database : IDisposable
     private SqliteCommand Command(string sql, ReadOnlySpan<object> values)
     {
         var command = _connection.CreateCommand();
-        (command.CommandText, command.Transaction) = (sql, _transaction);
+        command.CommandText = sql;
+        command.Transaction = _transaction;
         for (var i = 0; i < values.Length; i++)
         {
             command.Parameters.AddWithValue($"?{i + 1}", values[i]);

@@ -74,6 +74,7 @@ internal sealed class FileLease(string path) : IDisposable
     {
         _lease?.Dispose();
         _turnstile?.Dispose();
-        (_lease, _turnstile) = (null, null);
+        _lease = null;
+        _turnstile = null;
     }
 }

@@ -36,7 +36,9 @@ internal sealed class HostSocket : IIceLink, IDisposable
     /// <exception cref="SocketException">The address cannot be bound.</exception>
     public HostSocket(RtcEndpoint host, IPEndPoint endPoint, EpollReceiver? epoll, IHostClient? owner)
     {
-        (Host, Owner, _epoll) = (host, owner, epoll);
+        Host = host;
+        Owner = owner;
+        _epoll = epoll;
         Socket = new Socket(endPoint.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
         try
         {

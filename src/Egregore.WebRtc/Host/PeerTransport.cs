@@ -35,7 +35,9 @@ internal sealed class PeerTransport : IHostClient, IIceOutput, IDtlsOwner
 
     public PeerTransport(RtcPeerConnection connection, RtcEndpoint host, RtcConfiguration configuration)
     {
-        (_connection, Host, _policy) = (connection, host, configuration.IceTransportPolicy);
+        _connection = connection;
+        Host = host;
+        _policy = configuration.IceTransportPolicy;
         _timer = new HostTimer(OnTimer);
         Agent = new IceAgent(this, _transactionTag, RandomNumberGenerator.Fill);
         Servers = new IceServers(this, configuration);

@@ -31,7 +31,11 @@ internal sealed class TurnRelay : ITurnOutput, IIceLink, IHostClient, IDisposabl
         int redirects
     )
     {
-        (_transport, Server, Url, _address, Redirects) = (transport, server, url, address, redirects);
+        _transport = transport;
+        Server = server;
+        Url = url;
+        _address = address;
+        Redirects = redirects;
         var isStream = url.Kind != IceServerKind.TurnUdp;
         Client = new TurnClient(
             this,

@@ -79,7 +79,9 @@ internal sealed class IceAgent
     /// <param name="random">Creates credentials and transaction ids.</param>
     public IceAgent(IIceOutput output, uint transactionTag, RandomSource random)
     {
-        (_output, _transactionTag, _random) = (output, transactionTag, random);
+        _output = output;
+        _transactionTag = transactionTag;
+        _random = random;
         _tieBreaker = NextRandom();
         Credentials = IceCredentials.Create(random);
         CheckList = new CheckList(output.OnRemoved);
@@ -156,7 +158,8 @@ internal sealed class IceAgent
     public void Start(IceCredentials remote, bool isControlling, long nowUs)
     {
         (_remote, _failAtUs) = (remote, nowUs + ConnectTimeoutUs);
-        (State, CheckList.IsControlling) = (IceState.Checking, isControlling);
+        State = IceState.Checking;
+        CheckList.IsControlling = isControlling;
         // The peer's checks may have arrived before its answer.
         foreach (var pair in CheckList.Pairs.FindAll(pair => pair.IsAuthenticated))
             StartCheck(pair, nowUs);
@@ -247,8 +250,10 @@ internal sealed class IceAgent
             return false;
         }
 
-        (pair.State, pair.Transaction) = (CheckState.Finished, null);
-        (pair.IsAuthenticated, pair.AnsweredAtUs) = (true, nowUs);
+        pair.State = CheckState.Finished;
+        pair.Transaction = null;
+        pair.IsAuthenticated = true;
+        pair.AnsweredAtUs = nowUs;
         if (pair == _nominee)
             pair.NominatedAtUs = nowUs;
         _output.OnAuthenticated(pair, hasAnswered: true);
@@ -280,7 +285,8 @@ internal sealed class IceAgent
         _nominateAtUs = Math.Min(_nominateAtUs, Selected.IsRelayed ? nowUs + RelayNominationDelayUs : nowUs);
         if (nowUs < _nominateAtUs)
             return;
-        (_nominee, _nominateAtUs) = (Selected, long.MaxValue);
+        _nominee = Selected;
+        _nominateAtUs = long.MaxValue;
         StartCheck(Selected, nowUs);
     }
 
@@ -293,7 +299,8 @@ internal sealed class IceAgent
 
     private void SendCheck(CandidatePair pair, int attempt, long nowUs)
     {
-        (pair.Attempts, pair.SentAtUs) = (attempt, nowUs);
+        pair.Attempts = attempt;
+        pair.SentAtUs = nowUs;
         Span<byte> buffer = stackalloc byte[CheckBytesMax];
         var writer = new StunWriter(buffer, StunClass.Request, StunMethod.Binding, pair.Transaction!.Value);
         writer.Add(StunAttribute.Username, Encoding.UTF8.GetBytes($"{_remote!.Ufrag}:{Credentials.Ufrag}"));

@@ -192,7 +192,9 @@ internal sealed class SctpAssociation(uint tag, uint initialTsn, RtcDatagramHand
             if (parameters.ParameterType != ParameterType.StateCookie || cookie.Length > PacketWriter.PayloadBytesMax)
                 continue;
             (_peerInit, _peerCookie) = (value[..InitFixedBytes].ToArray(), cookie.ToArray());
-            (State, _handshakeAttempts, _handshakeAtUs) = (SctpState.CookieEchoed, 0, nowUs);
+            State = SctpState.CookieEchoed;
+            _handshakeAttempts = 0;
+            _handshakeAtUs = nowUs;
         }
     }
 
@@ -211,7 +213,9 @@ internal sealed class SctpAssociation(uint tag, uint initialTsn, RtcDatagramHand
 
     private void Establish()
     {
-        (State, _handshakeAtUs, _peerCookie) = (SctpState.Established, long.MaxValue, []);
+        State = SctpState.Established;
+        _handshakeAtUs = long.MaxValue;
+        _peerCookie = [];
         Sender = new SctpSender(initialTsn, peerWindow: ReadUInt32BigEndian(_peerInit.AsSpan(4)));
         _receiver = new SctpReceiver(ReadUInt32BigEndian(_peerInit.AsSpan(12)), deliver);
     }

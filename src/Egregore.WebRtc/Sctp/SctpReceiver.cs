@@ -124,7 +124,8 @@ internal sealed class SctpReceiver(uint initialTsn, SctpMessageHandler deliver)
             WriteUInt16BigEndian(value[(14 + (4 * i))..], (ushort)(_ranges[i].Last - _cumulativeTsn));
         }
 
-        (_unacknowledged, AckAtUs) = (default, long.MaxValue);
+        _unacknowledged = default;
+        AckAtUs = long.MaxValue;
     }
 
     private static ushort StreamOf(ReadOnlySpan<byte> value) => ReadUInt16BigEndian(value[4..]);

@@ -86,9 +86,13 @@ internal sealed class StepFrame(StepFrame? outer)
         frame.Kind = kind;
         frame.Meter = meter;
         frame.Budget = kind == ScopeKind.Backstop ? meter!.BackstopBudget : meter?.Budget;
-        (frame._stepsMax, frame._clock) = (stepsMax, clock);
-        (frame._outerFuel, frame._outerDepth) = (StepCounter.Fuel, StepCounter.Depth);
-        (frame._counted, frame._startBytes, frame._startTimestamp) = (0, NotRead, NotRead);
+        frame._stepsMax = stepsMax;
+        frame._clock = clock;
+        frame._outerFuel = StepCounter.Fuel;
+        frame._outerDepth = StepCounter.Depth;
+        frame._counted = 0;
+        frame._startBytes = NotRead;
+        frame._startTimestamp = NotRead;
         StepCounter.Fuel = frame._granted = Math.Min(FirstCheckSteps, stepsMax);
         if (Kind != ScopeKind.Call)
         {
@@ -116,12 +120,15 @@ internal sealed class StepFrame(StepFrame? outer)
         var steps = Kind != ScopeKind.Unlimited && outer!.Kind == ScopeKind.Call ? Steps : 0;
         if (outer!.Kind == ScopeKind.Backstop)
         {
-            (outer._startBytes, outer._startTimestamp) = (NotRead, NotRead);
+            outer._startBytes = NotRead;
+            outer._startTimestamp = NotRead;
         }
         StepCounter.Fuel = (int)Math.Max(int.MinValue / 2, _outerFuel - steps);
         StepCounter.Depth = _outerDepth;
         StepCounter.Frame = outer;
-        (Overrun, IsAborted, Operators) = (null, false, 0);
+        Overrun = null;
+        IsAborted = false;
+        Operators = 0;
     }
 
     public void Check(string site)
@@ -197,7 +204,9 @@ internal sealed class StepFrame(StepFrame? outer)
         Overrun ??= exception;
         _counted = Steps;
         (_stepsMax, _startBytes) = (_counted + CleanUpSteps, NotRead);
-        (StepCounter.Fuel, _granted, StepCounter.Depth) = (0, 0, 0);
+        StepCounter.Fuel = 0;
+        _granted = 0;
+        StepCounter.Depth = 0;
         throw exception;
     }
 

@@ -333,7 +333,8 @@ public sealed class ClientCache
     /// <param name="sameSession">Whether Welcome.session is the session that the Hello requested.</param>
     public void Connected(bool sameSession)
     {
-        (_awaitsReset, Transaction) = (true, 0);
+        _awaitsReset = true;
+        Transaction = 0;
         // Another server may number its transactions differently. The first delta has the rows of confirmed calls.
         _pending.FindAll(action => action.Transaction != 0).ForEach(action => action.Transaction = 1);
         if (!sameSession)

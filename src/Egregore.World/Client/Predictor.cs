@@ -32,7 +32,9 @@ public sealed class Predictor
 
     internal Predictor(ClientCache cache, List<PendingCall> calls)
     {
-        (_cache, _simulation, _calls) = (cache, cache.Simulation, calls);
+        _cache = cache;
+        _simulation = cache.Simulation;
+        _calls = calls;
         _statesAtCall = new Avatars(Db.Definition.Motion);
         _confirmed = new object?[Db.Tables.Length];
     }
@@ -65,7 +67,8 @@ public sealed class Predictor
 
             foreach (var call in _calls)
             {
-                (call.Arguments, call.States) = (null, null);
+                call.Arguments = null;
+                call.States = null;
                 call.Changes.Clear();
             }
         }

@@ -79,7 +79,8 @@ public ref struct InputReader
     /// <param name="lastTick">The tick of the payload's last input.</param>
     public InputReader(ReadOnlySpan<byte> payload, int inputBytes, long lastTick)
     {
-        (_inputBytes, _lastTick) = (inputBytes, lastTick);
+        _inputBytes = inputBytes;
+        _lastTick = lastTick;
         Tick = lastTick - InputRuns.CountTicks(payload, inputBytes);
         if (Tick == lastTick)
             return;

@@ -29,7 +29,8 @@ internal sealed class DatagramWriter
                 if (count > 0)
                     EndSection(view, count);
                 Send(view.Viewer, view.Feed.Publisher.SmoothTimeMs, nowMs);
-                (count, handle) = (0, 0);
+                count = 0;
+                handle = 0;
             }
 
             _rows.Signed(next - handle);

@@ -241,7 +241,8 @@ internal sealed class DeltaReader(Database db, int rowsMax)
             }
 
             section.Layout.Advance(row.Values, row.ClockMs, clockMs);
-            (row.ClockMs, row.Number) = (clockMs, Delta);
+            row.ClockMs = clockMs;
+            row.Number = Delta;
             row.Updates?.Clear();
             if (section.Rows.Count > rowsMax || !TryReadRecord(ref reader, section.Layout, row))
                 return false;

@@ -40,7 +40,9 @@ internal sealed class Baseline(Member member, RowVersion reliable)
     /// <summary>Notes that the next reliable delta has the row.</summary>
     public void Restart(FastLane lane)
     {
-        (Reliable, Delta, FirstDatagram) = (member.Entry.Version, lane.NextDelta, lane.NextDatagram);
+        Reliable = member.Entry.Version;
+        Delta = lane.NextDelta;
+        FirstDatagram = lane.NextDatagram;
         (Acked, Sent) = ((Reliable, 0), 0);
     }
 
@@ -146,7 +148,8 @@ internal sealed class FastLane(IRowChannel channel)
         var bytes = OverheadBytes + payload.Length;
         _mark = Math.Max(_mark, _window.Add(bytes, nowMs));
         _inFlight.Add(new Datagram(NextDatagram, nowMs, bytes, _mark, _unsentRecords));
-        (_unsentRecords, _sentMs) = (0, nowMs);
+        _unsentRecords = 0;
+        _sentMs = nowMs;
         channel.SendRows(NextDatagram++, payload);
         return bytes;
     }

@@ -43,7 +43,8 @@ internal sealed class Publisher : ITableVisitor<Feed>
 
     public Publisher(Database db, ITransactorOutput output)
     {
-        (_db, Output) = (db, output);
+        _db = db;
+        Output = output;
         (_feeds, _changedTables) = (new Feed?[db.Tables.Length], new bool[db.Tables.Length]);
         for (var i = 0; i < _feeds.Length; i++)
         {
@@ -94,7 +95,9 @@ internal sealed class Publisher : ITableVisitor<Feed>
     public void Connect(Viewer viewer)
     {
         Disconnect(viewer);
-        (viewer.IsConnected, viewer.IsReset, viewer.IsPaused) = (true, true, false);
+        viewer.IsConnected = true;
+        viewer.IsReset = true;
+        viewer.IsPaused = false;
         Viewers.Add(viewer);
     }
 
@@ -104,7 +107,8 @@ internal sealed class Publisher : ITableVisitor<Feed>
             return;
         Viewers.Remove(viewer);
         Reset(viewer);
-        (viewer.IsConnected, viewer.EventBytes) = (false, 0);
+        viewer.IsConnected = false;
+        viewer.EventBytes = 0;
         viewer.Lane = null;
         viewer.Events.Clear();
         viewer.Written.Clear();
@@ -114,7 +118,9 @@ internal sealed class Publisher : ITableVisitor<Feed>
     public static void Reset(Viewer viewer)
     {
         viewer.Views?.ForEach(static view => view.Feed.Close(view));
-        (viewer.Views, viewer.At, viewer.IsReset) = (null, null, true);
+        viewer.Views = null;
+        viewer.At = null;
+        viewer.IsReset = true;
     }
 
     /// <summary>Ends a viewer's views of the tables that it now skips. Its client keeps the rows that it has.</summary>
@@ -333,7 +339,9 @@ internal sealed class Publisher : ITableVisitor<Feed>
         foreach (var message in viewer.Events)
             Output.Send(viewer.Session, Kind.Event, message);
         viewer.Events.Clear();
-        (viewer.IsReset, viewer.IsAnswered, viewer.EventBytes) = (false, false, 0);
+        viewer.IsReset = false;
+        viewer.IsAnswered = false;
+        viewer.EventBytes = 0;
     }
 
     /// <summary>A smoothed row that waits is drawn in the wrong place, and a few of them save little time.</summary>

@@ -36,7 +36,8 @@ internal sealed class PredictedEvents(int shiftTicks)
         {
             if (!entry.IsUndone || Math.Abs(entry.Tick - tick) > shiftTicks || !entry.Message.SequenceEqual(message))
                 continue;
-            (entry.Tick, entry.IsUndone) = (tick, false);
+            entry.Tick = tick;
+            entry.IsUndone = false;
             return;
         }
 

@@ -118,7 +118,8 @@ public sealed class Replica : ITransactionRunner
         _events.Undo(ConfirmedTick + 1);
         _events.Raise(listener, ConfirmedTick, long.MaxValue);
         _calls.Clear();
-        (_simulation.Tick, State) = (0, ReplicaState.Loading);
+        _simulation.Tick = 0;
+        State = ReplicaState.Loading;
     }
 
     /// <summary>Replaces the whole state. Returns false if the keyframe is malformed.</summary>
@@ -152,8 +153,11 @@ public sealed class Replica : ITransactionRunner
         _state.Apply(keyframe[^reader.Left..], _inputs);
         _simulation.StartUndoLog((int)_clock.TickAt(PredictedMsMax) + 1, _state.Tables);
         Array.Clear(_ticks);
-        (_simulation.Tick, ConfirmedTick, State) = (tick, tick, ReplicaState.Synchronized);
-        (_staleTick, _expected) = (long.MaxValue, default);
+        _simulation.Tick = tick;
+        ConfirmedTick = tick;
+        State = ReplicaState.Synchronized;
+        _staleTick = long.MaxValue;
+        _expected = default;
         ReportAvatars();
         var difference = own is null ? null : PublicState.FindDifference(tick, _state.List(), own);
         if (hasDiffered)

@@ -70,7 +70,9 @@ internal sealed class TickRecorder : ITransactionRunner
     /// <param name="transactor">The room's transactor.</param>
     public TickRecorder(Transactor transactor)
     {
-        (_transactor, _simulation, _host) = (transactor, transactor.Simulation, transactor.Scheduler);
+        _transactor = transactor;
+        _simulation = transactor.Simulation;
+        _host = transactor.Scheduler;
         _state = new PublicState(_simulation);
         _clock = new MotionClock(_simulation.Avatars.Rules.TickRateHz);
         Inputs = new InputHistory(_simulation.Avatars.Rules.InputSizeBytes);
@@ -82,7 +84,9 @@ internal sealed class TickRecorder : ITransactionRunner
             _runPlayersCalls!(tick);
             WritePatch(TickEntry.Patch);
             Inputs.Predict(tick);
-            (_isInCalls, IsInStep, _isStepSimulated) = (false, true, true);
+            _isInCalls = false;
+            IsInStep = true;
+            _isStepSimulated = true;
         };
     }
 

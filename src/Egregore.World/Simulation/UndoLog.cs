@@ -93,14 +93,16 @@ internal sealed class UndoLog(Simulation simulation, Table[] tables, int ticksMa
         {
             avatar.State.AsSpan().CopyTo(_state);
             _isInside = Copy(avatar.IsInside, _isInside);
-            (_isPresent, _teleports) = (avatar.IsPresent, avatar.Teleports);
+            _isPresent = avatar.IsPresent;
+            _teleports = avatar.Teleports;
         }
 
         public void Restore()
         {
             _state.AsSpan().CopyTo(avatar.State);
             avatar.IsInside = Copy(_isInside, avatar.IsInside);
-            (avatar.IsPresent, avatar.Teleports) = (_isPresent, _teleports);
+            avatar.IsPresent = _isPresent;
+            avatar.Teleports = _teleports;
         }
 
         [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -313,7 +313,8 @@ public sealed class JournalQueue
     {
         if (group != _writing)
             throw new InvalidOperationException("This group is not the one being written.");
-        (_writing, _spare) = (null, group);
+        _writing = null;
+        _spare = group;
     }
 
     private void BeginSnapshot(ulong number, ReadOnlySpan<byte> head)

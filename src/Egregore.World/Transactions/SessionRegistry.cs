@@ -27,7 +27,10 @@ public sealed class SessionRegistry
         List<SessionState> recovered
     )
     {
-        (_transactor, _output, _publisher, _random) = (transactor, output, publisher, random);
+        _transactor = transactor;
+        _output = output;
+        _publisher = publisher;
+        _random = random;
         (_sessions, _disconnected) = (recovered.ToDictionary(session => session.Id), recovered);
     }
 

@@ -28,7 +28,11 @@ public sealed class BorderWatch
 
     internal BorderWatch(Database db, ZoneMap map, PlayerHandoffs players, ZoneId neighbour, int cells)
     {
-        (_db, _map, _players, _neighbour, _cells) = (db, map, players, neighbour, cells);
+        _db = db;
+        _map = map;
+        _players = players;
+        _neighbour = neighbour;
+        _cells = cells;
         Restart();
     }
 

@@ -22,7 +22,8 @@ internal sealed class HostTokens
 
     public HostTokens(AccountOptions options, ProviderHttp http)
     {
-        (_options, _http) = (options.Token, http);
+        _options = options.Token;
+        _http = http;
         _rules = new TokenValidationParameters
         {
             ValidAudience = _options.Audience,

@@ -47,7 +47,10 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
         ILoggerFactory logs
     )
     {
-        (_http, _pages, _time, _logs) = (http, pages, time, logs);
+        _http = http;
+        _pages = pages;
+        _time = time;
+        _logs = logs;
         (_codes, _starts) = (seal.For("code"), seal.For("start"));
         All =
         [

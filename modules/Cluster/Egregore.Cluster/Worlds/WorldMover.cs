@@ -38,7 +38,11 @@ internal sealed class WorldMover : IDisposable
         ILocalSiloDetails here
     )
     {
-        (_roster, _directory, _worlds, _nodes, _here) = (roster, directory, worlds, nodes, here.SiloAddress);
+        _roster = roster;
+        _directory = directory;
+        _worlds = worlds;
+        _nodes = nodes;
+        _here = here.SiloAddress;
         if (OperatingSystem.IsLinux())
         {
             _signal = PosixSignalRegistration.Create((PosixSignal)LinuxSigusr1, signal =>

@@ -34,7 +34,8 @@ internal sealed class DraftGenerator
 
     public DraftGenerator(IClientModuleContext host, SharingNode node)
     {
-        (_host, _node) = (host, node);
+        _host = host;
+        _node = node;
         node.Ratings.Rated += (entry, player, stars) => Rate(player, entry.Id, entry.Tags, stars);
         node.Library.Added += entry => Remember(entry.Id, AcceptedStars);
         node.Library.Removed += entry => Remember(entry.Id, RefusedStars);

@@ -59,7 +59,10 @@ internal sealed class Lender
         ILendView view
     )
     {
-        (_http, _key, _idle, _view) = (http, key, idle, view);
+        _http = http;
+        _key = key;
+        _idle = idle;
+        _view = view;
         _hello = hello with { Slots = (byte)options.Cores };
         _kernels = new KernelStore(http);
         _leases = new LeaseTable(options, _kernels, _status, view);
@@ -286,7 +289,8 @@ internal sealed class Lender
     private void SetState(LendState state, string reason = "")
     {
         var isNew = state != _status.State;
-        (_status.State, _status.Why) = (state, reason);
+        _status.State = state;
+        _status.Why = reason;
         if (isNew)
             _view.Show(_status);
     }

@@ -46,7 +46,8 @@ internal sealed class WorkerSlot(
             }
             catch (WorkerException e)
             {
-                (ProcessId, status.Problem) = (null, e.Message);
+                ProcessId = null;
+                status.Problem = e.Message;
                 status.Restarts++;
             }
 

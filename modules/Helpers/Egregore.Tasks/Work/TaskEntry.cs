@@ -72,7 +72,10 @@ internal sealed class TaskEntry
 
     public TaskEntry(WorkTask work, KernelEntry kernel, Block? block, int criticalQuorum, long nowUs)
     {
-        (Work, Kernel, Block, SubmittedUs) = (work, kernel, block, nowUs);
+        Work = work;
+        Kernel = kernel;
+        Block = block;
+        SubmittedUs = nowUs;
         Class = work.Class is { } requested && requested < kernel.Manifest.Class ? requested : kernel.Manifest.Class;
         OnlyServerVerifies = Class == VerificationClass.Critical && criticalQuorum == 0;
         Quorum = Math.Max(work.IsAlwaysAudited ? 2 : 1, Class == VerificationClass.Critical ? criticalQuorum : 1);

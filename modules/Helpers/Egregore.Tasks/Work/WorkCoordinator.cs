@@ -52,7 +52,8 @@ public sealed class WorkCoordinator
     /// <param name="startRun">Starts a kernel on the server. Call <see cref="CompleteRun"/> after it returns.</param>
     public WorkCoordinator(WorkOptions options, IWorkLedger ledger, Random random, Action<ServerRun> startRun)
     {
-        (_options, _ledger) = (options, ledger);
+        _options = options;
+        _ledger = ledger;
         Reputations = new(Counters, OnCaught);
         _tasks = new();
         _pool = new(random, isPaid: ledger.HasValue);

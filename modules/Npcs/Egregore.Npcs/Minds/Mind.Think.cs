@@ -72,7 +72,10 @@ public sealed partial class Mind
     internal Decision Think(MindView view, long nowMs)
     {
         Begin(view, Phase.Sensing, nowMs);
-        (_plan, _route, _input, _problem) = (view.Plan, default, null, null);
+        _plan = view.Plan;
+        _route = default;
+        _input = null;
+        _problem = null;
         _calls.Clear();
         _notes.Clear();
         using (BeginBudget())
@@ -201,7 +204,9 @@ public sealed partial class Mind
 
     private void RunAction(ActionRule action)
     {
-        (_phase, _steps, _seedMs) = (Phase.Acting, 0, _plan.ActionMs);
+        _phase = Phase.Acting;
+        _steps = 0;
+        _seedMs = _plan.ActionMs;
         var isDone = action.Run(this);
         if (_problem is not null)
         {

@@ -53,7 +53,8 @@ internal sealed class MeshPath(IMotion motion, INavMesh mesh, MindView npc)
     {
         _corners.Clear();
         navigator.Work += SquaresPerPolygon * mesh.FindPath(here, target, _corners);
-        (_from, _searchedMs) = (here, nowMs);
+        _from = here;
+        _searchedMs = nowMs;
         // After a fall or a teleport, the way is longer than it has been.
         if (Left(here, target) > _progress.Left + AvoidUnits)
             _progress = (double.MaxValue, nowMs);

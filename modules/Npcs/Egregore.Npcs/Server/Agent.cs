@@ -26,7 +26,8 @@ internal sealed class Agent : MindView, IBotDriver
     public Agent(NpcWorld world, NpcKind kind, PeerId id, IBot body)
         : base(kind, id)
     {
-        (_world, Body) = (world, body);
+        _world = world;
+        Body = body;
         Walker = new Walker(world.Motion, world.Mind, this);
         CallsDueMs = new long[kind.Allowed.Count];
         body.Driver = this;
@@ -127,7 +128,10 @@ internal sealed class Agent : MindView, IBotDriver
     /// <summary>Takes its mind back from the helpers.</summary>
     public void Withdraw()
     {
-        (IsOffered, Host, Pending, _readsNearby) = (false, null, null, false);
+        IsOffered = false;
+        Host = null;
+        Pending = null;
+        _readsNearby = false;
         _topics = [];
         _reads.Clear();
         _located = [];

@@ -100,7 +100,8 @@ internal sealed class HelperMinds(
             if (batch.Count == BatchMax || batchBytes + bytes > BatchBytesMax)
             {
                 Submit(batch);
-                (batch, batchBytes) = ([], 0);
+                batch = [];
+                batchBytes = 0;
             }
 
             batch.Add(new(agent, agent.Pending = percept));
@@ -190,7 +191,8 @@ internal sealed class HelperMinds(
     private void Apply(Thought thought, Decision? decision, string? host, long nowMs)
     {
         var (agent, percept) = thought;
-        (agent.Pending, agent.Host) = (null, host);
+        agent.Pending = null;
+        agent.Host = host;
         // The next thought needs this one's notes, which reach the agent in the next tick.
         agent.ThinkAtMs = Math.Max(agent.ThinkAtMs, nowMs + 1);
         if (

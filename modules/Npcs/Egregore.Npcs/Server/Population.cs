@@ -32,7 +32,9 @@ internal sealed class Population
     public Population(NpcWorld world, NpcsModule module, IWorldModuleContext host)
     {
         var db = host.Transactor.Db;
-        (_world, _module, _host) = (world, module, host);
+        _world = world;
+        _module = module;
+        _host = host;
         (_records, _memories) = (db.Table<NpcRecord, PeerId>(), db.Table<NpcMemory, string>());
         _changed = [.. _records.Rows.Select(row => row.Id)];
         db.RowChanged += (_, before, after) =>

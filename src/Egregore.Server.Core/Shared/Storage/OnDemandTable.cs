@@ -18,7 +18,9 @@ internal sealed class OnDemandTable : IRowSource
 
     public OnDemandTable(Table table, EntryCache cache, Func<long> nextStamp)
     {
-        (_table, _cache, _nextStamp) = (table, cache, nextStamp);
+        _table = table;
+        _cache = cache;
+        _nextStamp = nextStamp;
         _rowPrefix = EntryKeys.Of(table.Definition.Id, EntryKeys.Row);
         _countKey = EntryKeys.Of(table.Definition.Id, EntryKeys.RowCount);
         _rankings =

@@ -38,7 +38,9 @@ internal sealed class SharedSchema
         bool isInUse = false
     )
     {
-        (_definition, _store, _leaseMs) = (definition, store, leaseMs);
+        _definition = definition;
+        _store = store;
+        _leaseMs = leaseMs;
         Entry = _stored = Read([EntryKeys.Under(EntryKeys.Schema)])[0].FirstOrDefault().Value;
         _loaded = _stored is null
             ? new SnapshotTarget(definition, [], dropRemovedTables: false)

@@ -17,7 +17,8 @@ internal sealed class WorldMigration
 
     public WorldMigration(StoredSnapshotHeader stored, WorldDefinition definition)
     {
-        (_stored, _definition) = (stored, definition);
+        _stored = stored;
+        _definition = definition;
         var unclaimed = stored.Tables.ToList();
         // Renames come first, so that a new table can take the name that another one gives up.
         foreach (var table in definition.DurableTables.Where(table => stored.Tables.All(old => old.Id != table.Id)))

@@ -113,7 +113,8 @@ internal sealed class HashTable(
     {
         if (result.Number == _replicationNumber)
         {
-            (_replicationNumber, _replicationOffset) = (null, result.NextOffset);
+            _replicationNumber = null;
+            _replicationOffset = result.NextOffset;
             _replicationDueMs = host.NowMs + RoundMs;
             foreach (var entry in result.Index.Take(IndexEntriesMax))
                 archive.Add(entry);
@@ -210,7 +211,8 @@ internal sealed class HashTable(
             Offset = _replicationOffset,
         };
         // Without an answer, the next request starts from the beginning of the index.
-        (_replicationNumber, _replicationOffset) = (lookup.Number, 0);
+        _replicationNumber = lookup.Number;
+        _replicationOffset = 0;
         host.Route(near[host.Random(near.Length)].Id, MessageBody.Lookup(lookup).Pack());
     }
 

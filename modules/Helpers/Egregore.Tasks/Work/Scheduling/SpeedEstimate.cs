@@ -63,7 +63,8 @@ public sealed class SpeedEstimate
         var errorUs = Math.Abs(totalUs - lease.PredictedUs);
         LatencyUs = IsMeasured ? LatencyUs + ((latencyUs - LatencyUs) * Weight) : latencyUs;
         JitterUs = IsMeasured ? JitterUs + ((errorUs - JitterUs) * Weight) : latencyUs / 4;
-        (FuelPerUs, IsMeasured) = (speed, true);
+        FuelPerUs = speed;
+        IsMeasured = true;
 
         kernel.MeasureHelper(Math.Min(speed, kernel.SpeedMax), weight, totalUs / Math.Max(1, lease.PredictedUs));
         helper.Load = helper.Load.Plus(helper.LoadOf(kernel, fuel - task.FuelExpected), nowUs);

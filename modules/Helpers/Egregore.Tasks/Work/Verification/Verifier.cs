@@ -95,7 +95,8 @@ internal sealed class Verifier(
     {
         foreach (var task in owner.Unsampled)
         {
-            (task.State, task.IsSuspect) = (TaskState.Auditing, true);
+            task.State = TaskState.Auditing;
+            task.IsSuspect = true;
             tasks.Wake(task);
         }
 
