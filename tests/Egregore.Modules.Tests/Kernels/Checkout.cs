@@ -3,7 +3,9 @@ namespace Egregore.Kernels.Tests;
 /// <summary>Folders of the checkout that tests read.</summary>
 internal static class Checkout
 {
-    public static string Kernels { get; } = Path.Combine(Root(), "modules", "Helpers", "kernels");
+    public static string Kernels { get; } = InRoot("modules/Helpers/kernels");
+
+    public static string InRoot(string path) => Path.GetFullPath(path, Root());
 
     public static string Of(string kernel, params string[] rest) => Path.Combine([Kernels, kernel, .. rest]);
 

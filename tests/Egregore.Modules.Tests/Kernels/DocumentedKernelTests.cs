@@ -10,7 +10,7 @@ public sealed class DocumentedKernelTests
     [Fact]
     public async Task The_example_sums_numbers_and_rejects_malformed_input()
     {
-        var text = await File.ReadAllTextAsync(Path.Combine(Checkout.Kernels, "..", "docs", "guides", "kernels.md"));
+        var text = await File.ReadAllTextAsync(Checkout.InRoot("docs/guides/kernels.md"));
         var from = text.IndexOf("```ts\n", StringComparison.Ordinal) + 6;
         var source = text[from..text.IndexOf("```", from, StringComparison.Ordinal)];
         var folder = Directory.CreateTempSubdirectory("egregore-kernels-").FullName;

@@ -161,7 +161,7 @@ public sealed class EveryKernelTests
             await V8.NodeAsync("build.mjs", "", "--compile", folder);
             var files = KernelCase.All.Select(kernel => Checkout.Of(kernel.Name, kernel.Name + ".wasm"));
             foreach (
-                var file in files.Concat(Directory.GetFiles(Checkout.Of("../samples/VoxelArena/Kernels"), "*.wasm"))
+                var file in files.Concat(Directory.GetFiles(Checkout.InRoot("samples/VoxelArena/Kernels"), "*.wasm"))
             )
             {
                 var name = Path.GetFileName(file);

@@ -147,7 +147,7 @@ public sealed class RapierJudgeTests(ITestOutputHelper output)
             "scenes.json",
             JsonSerializer.SerializeToUtf8Bytes(new { Seconds, scenes }, JsonSerializerOptions.Web)
         );
-        var script = new Uri(Path.GetFullPath("../../Physics/web/test/rapier-judge.mjs", Checkout.Kernels));
+        var script = new Uri(Checkout.InRoot("modules/Physics/web/test/rapier-judge.mjs"));
         return JsonSerializer.Deserialize<Dictionary<string, double[][]>>(
             await node.RunAsync($"import(`{script.AbsoluteUri}`)")
         )!;

@@ -12,10 +12,7 @@ public sealed class RoughLevelTests(ITestOutputHelper output)
 {
     private const int TickRateHz = 30;
 
-    private static readonly string ForeignFile = Path.GetFullPath(
-        "../../shared/data/collision-world.glb",
-        Checkout.Kernels
-    );
+    private static readonly string ForeignFile = Checkout.InRoot("../shared/data/collision-world.glb");
 
     [Theory]
     [InlineData("ditch", 50)]
