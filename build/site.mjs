@@ -12,7 +12,7 @@ export function buildSite(version) {
   buildTools();
   for (const folder of ['artifacts/api', 'artifacts/docs']) remove(inClone(folder));
   dotnet(['tool', 'restore']);
-  dotnet(['docfx', 'docs/site/docfx.json', '--warningsAsErrors', '--logLevel', 'warning']);
+  dotnet(['docfx', '--warningsAsErrors', '--logLevel', 'warning']);
   npm('build/site', 'run --silent finish');
   cpSync(publishFootball(version), inClone('artifacts/docs/football'), { recursive: true });
   say('To read the site: dotnet docfx serve artifacts/docs');

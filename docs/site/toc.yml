@@ -1,7 +1,7 @@
 - name: Get started
   href: ../start/first-game.md
 - name: Documentation
-  href: ../toc.yml
+  href: ../
   topicHref: ../README.md
 - name: Compare
   href: ../comparison.md

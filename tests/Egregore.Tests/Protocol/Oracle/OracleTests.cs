@@ -41,13 +41,15 @@ public sealed class OracleTests
         T[] values = [.. Enumerable.Range(0, ValuesPerTable).Select(_ => random.Table<T>())];
         JsonObject[] expected = [.. values.Select(v => FlatcJson.OfTable(v))];
 
-        var printed = flatc.ToJson(T.Schema.Name, [.. values.Select(v => v.ToArray())]);
+        // The schema's own name is the one under which the type was first stored.
+        var name = $"{typeof(T).Namespace}.{T.Schema.Name.Split('.')[^1]}";
+        var printed = flatc.ToJson(name, [.. values.Select(v => v.ToArray())]);
         for (var i = 0; i < values.Length; i++)
         {
             Assert.Equal("", Difference(expected[i], JsonNode.Parse(printed[i]), T.Schema.Name) ?? "");
         }
 
-        var packed = flatc.ToBinary(T.Schema.Name, [.. expected.Select(e => e.ToJsonString())]);
+        var packed = flatc.ToBinary(name, [.. expected.Select(e => e.ToJsonString())]);
         for (var i = 0; i < values.Length; i++)
         {
             Assert.Equal(VerifyError.None, T.TryRead(packed[i], out var read));
