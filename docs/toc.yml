@@ -190,7 +190,7 @@
     - name: Contributing
       href: ../CONTRIBUTING.md
     - name: Client core
-      href: internals/peer.md
+      href: internals/client-core.md
     - name: Browser code
       href: guides/web.md
     - name: .NET in the browser

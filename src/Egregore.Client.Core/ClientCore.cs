@@ -16,7 +16,7 @@ namespace Egregore.Client.Core;
 /// <remarks>
 /// Use it on one thread. Times are the platform's clock in milliseconds since the Unix epoch, and never decrease. This
 /// class creates its parts in the order in which they depend on each other, and gives each the parts that it uses. See
-/// docs/internals/peer.md.
+/// docs/internals/client-core.md.
 /// </remarks>
 public sealed class ClientCore
 {
