@@ -76,16 +76,23 @@ internal sealed partial class ZoneRunner
             _partition.Borders.Apply(Read(update), from, nowMs);
         foreach (var body in message.Ghosts?.Bodies ?? [])
         {
-            // A player who has just arrived may still be on its old zone's list.
             var peer = Read(body.Peer);
             var hasSeat = _sessions.Find(peer) is not null || _bots?.FindBody(peer) is not null;
-            if (!hasSeat && _partition.Players.WhereIs(peer) is not { Zone: "" })
+            if (!hasSeat && !HasMovedOn(peer, from))
                 _ghosts.Show(peer, body.Name, from, body.State.Span, body.Teleports, nowMs);
         }
 
         foreach (var peer in message.Gone)
             _ghosts.Forget(from, Read(peer));
     }
+
+    /// <summary>
+    /// A player who has just crossed may still be on its old zone's list. Its ghost has to stay with the zone that has
+    /// sent its rows, or one would be removed without the other.
+    /// </summary>
+    private bool HasMovedOn(PeerId player, ZoneId from) =>
+        _partition.Players.WhereIs(player) is { Zone: var zone }
+        && !(ZoneId.TryParse(zone, out var home) && home == from);
 
     private void Relay(ZoneRelay relay, long nowMs)
     {
@@ -180,9 +187,14 @@ internal sealed partial class ZoneRunner
             var latest = ListBorderPlayers(next, neighbour.SentMs, nowMs);
             update = watch.Take(_borderPlayers.Keys) is { } some ? Write(some) : null;
             // A player's rows must not arrive before its ghost.
+            var hasPlayerRows = false;
             foreach (var player in (update?.Players ?? []).Where(player => player.IsThere))
+            {
                 _dueGhosts.Add(_borderPlayers[Read(player.Peer)]);
-            if (latest != neighbour.GhostsSentMs || nowMs - neighbour.SentMs >= GhostIntervalMs)
+                hasPlayerRows = true;
+            }
+
+            if (hasPlayerRows || latest != neighbour.GhostsSentMs || nowMs - neighbour.SentMs >= GhostIntervalMs)
             {
                 ghosts = new ZoneGhostList { Bodies = [.. _dueGhosts.Select(Write)] };
                 neighbour.GhostsSentMs = latest;

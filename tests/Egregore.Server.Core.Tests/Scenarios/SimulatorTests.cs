@@ -31,6 +31,10 @@ public sealed class SimulatorTests
         Assert.Empty(events.Except(campaign.Counts.Keys));
     }
 
+    /// <summary>A change of the matrix gives this seed another script. Then it may go.</summary>
+    [Fact]
+    public void A_neighbours_rows_go_with_their_ghost_when_a_player_crosses_twice() => Play(first: 603_019, seeds: 1);
+
     [Fact]
     [Trait("Suite", "Soak")]
     public void Every_property_holds_for_fresh_seeds() => Play((ulong)Soak.Seed, seeds: 1_000);
