@@ -66,6 +66,9 @@ internal sealed class SharedMirror
     private void Apply()
     {
         _link.Names?.Invalidate();
+        // Undoing a failed write may have brought back the rows of a player who has left.
+        if (_applied is null)
+            _shown.UnionWith(_byPlayer.SelectMany(table => table.Objects.Select(table.PlayerOf)).OfType<PeerId>());
         ApplyChanges(_link.Awaited);
         foreach (var player in _shown.Where(player => !_present.Contains(player)).ToArray())
         {

@@ -31,9 +31,11 @@ public sealed class SimulatorTests
         Assert.Empty(events.Except(campaign.Counts.Keys));
     }
 
-    /// <summary>A change of the matrix gives this seed another script. Then it may go.</summary>
-    [Fact]
-    public void A_neighbours_rows_go_with_their_ghost_when_a_player_crosses_twice() => Play(first: 603_019, seeds: 1);
+    /// <summary>A change of the matrix gives these seeds other scripts. Then they may go.</summary>
+    [Theory]
+    [InlineData(603_019)] // A zone kept the rows of a player whose ghost was gone.
+    [InlineData(603_763)] // A failed write brought back the shared rows of a player who had left.
+    public void A_seed_that_has_failed_passes(ulong seed) => Play(seed, seeds: 1);
 
     [Fact]
     [Trait("Suite", "Soak")]
