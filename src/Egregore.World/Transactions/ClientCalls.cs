@@ -105,8 +105,13 @@ public sealed class ClientCalls
         Send(pending.Session.Id, pending.Answer);
     }
 
-    internal void OnUndone(in PendingAnswer pending, string reason) =>
-        Refuse(pending.Session.Id, pending.Answer.Request, RefusalCode.StorageUnavailable, reason);
+    /// <summary>The refusal is final: after a reconnect, a second copy of the request may be on its way.</summary>
+    internal void OnUndone(in PendingAnswer pending, string reason)
+    {
+        var refusal = new Answer(pending.Answer.Request, 0, RefusalCode.StorageUnavailable, reason, IsGiven: true);
+        pending.Session.Revise(refusal);
+        Send(pending.Session.Id, refusal);
+    }
 
     private bool TryRun(SessionState state, in CallRequestView view, ReducerDefinition reducer)
     {
@@ -118,8 +123,7 @@ public sealed class ClientCalls
             return true;
         }
 
-        var previous = state.Request;
-        Invariant.Check(view.Request > previous && !state.HasEnded);
+        Invariant.Check(view.Request > state.Request && !state.HasEnded);
         var outcome = _transactor.Execute(
             new(RecordKind.Action, reducer, arguments)
             {
@@ -154,7 +158,7 @@ public sealed class ClientCalls
             TryLoad(state, answer.Value.Length);
         if (group is not null)
         {
-            group.Answers.Add(new PendingAnswer(state, RecordKind.Action, previous, answer));
+            group.Answers.Add(new PendingAnswer(state, RecordKind.Action, answer));
             return true;
         }
         state.Viewer.IsAnswered |= answer.Transaction != 0;

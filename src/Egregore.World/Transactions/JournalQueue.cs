@@ -125,11 +125,6 @@ public sealed class JournalQueue
         _snapshot?.AbandonAfter(DurableTransaction, NextGroup);
         RestoreSteps([.. group.Steps, .. _open.Steps, .. TakeSteps()]);
         PendingAnswer[] pendings = [.. group.Answers, .. _open.Answers];
-        for (var i = pendings.Length - 1; i >= 0; i--)
-        {
-            if (pendings[i] is { Kind: RecordKind.Action } pending)
-                pending.Session.Forget(pending.Answer.Request, pending.PreviousRequest);
-        }
         group.Clear();
         _open.Clear();
         foreach (var pending in pendings)

@@ -115,14 +115,11 @@ internal sealed class SessionState(ulong id, PeerId peer)
             _answers[index] = _answers[index] with { IsGiven = true };
     }
 
-    /// <summary>Forgets the newest answer, whose transaction is undone.</summary>
-    public void Forget(uint request, uint previousRequest)
+    /// <summary>Replaces an answer whose transaction is undone.</summary>
+    public void Revise(in Answer answer)
     {
-        Request = previousRequest;
-        if (AnswerCount > 0 && _answers[^1].Request == request)
-        {
-            _answers.RemoveAt(_answers.Count - 1);
-        }
+        if (IndexOf(answer.Request) is >= 0 and var index)
+            _answers[index] = answer;
     }
 
     private int IndexOf(uint request)
@@ -144,9 +141,4 @@ internal readonly record struct Answer(uint Request, ulong Transaction, RefusalC
 }
 
 /// <summary>An answer that waits for its group, or a lifecycle step that is reverted if its group fails.</summary>
-internal readonly record struct PendingAnswer(
-    SessionState Session,
-    Journal.RecordKind Kind,
-    uint PreviousRequest = 0,
-    Answer Answer = default
-);
+internal readonly record struct PendingAnswer(SessionState Session, Journal.RecordKind Kind, Answer Answer = default);

@@ -195,10 +195,12 @@ public sealed class TransactorTests
                 (world.Result(request).Code, world.Result(request).Text)
             );
         }
-        // Once there is space again, the same requests succeed.
+        // A copy that crosses its refusal does not run. Once there is space again, a new request succeeds.
         world.Call(session, 2, "put-item", World.Item(1, 2));
+        world.Call(session, 6, "put-item", World.Item(1, 2));
         world.Persist();
-        Assert.Equal((RefusalCode.None, transaction + 1), (world.Result(2).Code, world.Result(2).Transaction));
+        Assert.Equal(RefusalCode.StorageUnavailable, world.Result(2).Code);
+        Assert.Equal((RefusalCode.None, transaction + 1), (world.Result(6).Code, world.Result(6).Transaction));
     }
 
     [Fact]
