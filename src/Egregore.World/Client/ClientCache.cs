@@ -72,8 +72,8 @@ public sealed class ClientCache
     /// </summary>
     public long SmoothTimeMs { get; internal set; }
 
-    /// <summary>The number of the last reliable delta; 0 until the server starts to count them for datagrams.</summary>
-    public uint Delta => _deltas.Delta;
+    /// <summary>The number of this connection's last reliable delta; 0 until the server starts to count them.</summary>
+    public uint Delta => _awaitsReset ? 0 : _deltas.Delta;
 
     /// <summary>Called with the number of each delta that the server wants acknowledged.</summary>
     public Action<uint>? Acknowledge { get; set; }
