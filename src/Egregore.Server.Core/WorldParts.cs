@@ -536,7 +536,6 @@ internal sealed class WorldParts
             Transactor,
             Links,
             Ice,
-            Motion.Bodies,
             Motion.Positions,
             Motion.Corrections,
             services

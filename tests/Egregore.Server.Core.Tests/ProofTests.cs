@@ -23,8 +23,7 @@ public sealed class ProofTests
         _dora.Walk(Walked, ticks: 5);
         _honest = new()
         {
-            WorldId = _dora.Welcome.WorldId,
-            WelcomeTick = _dora.Welcome.StateTick,
+            ConnectionId = _dora.Welcome.ConnectionId,
             LastTick = _dora.Tick - 1,
             Inputs = LineGame.Inputs(Walked, ticks: 5),
             PublicKey = _dora.Key.PublicKey,
@@ -56,8 +55,7 @@ public sealed class ProofTests
     {
         var other = _honest with { Inputs = LineGame.Inputs(Decoy) };
 
-        Show(Sign(other with { WelcomeTick = other.WelcomeTick - 1 }, _dora.Key));
-        Show(Sign(other with { WorldId = other.WorldId + 1 }, _dora.Key));
+        Show(Sign(other with { ConnectionId = other.ConnectionId - 1 }, _dora.Key));
         Show(Sign(other with { LastTick = _dora.Tick }, _dora.Key));
         // As in a game with a higher tick rate.
         Show(Sign(other with { LastTick = 3 * _dora.Tick }, _dora.Key));

@@ -39,7 +39,7 @@ internal sealed class InputExchanges(
 
     private readonly List<InputExchange> _all = [];
     private readonly byte[] _payload = new byte[InputRuns.SizeMax(context.Motion.InputSizeBytes)];
-    private (uint WorldId, long Tick, long AtMs) _welcome;
+    private (uint ConnectionId, long AtMs) _welcome;
     private (long First, long Last) _sent;
     private long? _repeatAtMs;
     private long _stateSentMs;
@@ -67,7 +67,7 @@ internal sealed class InputExchanges(
     {
         // A signature names the connection on which the server got the same inputs.
         Sign();
-        _welcome = (welcome.WorldId, welcome.StateTick, context.NowMs);
+        _welcome = (welcome.ConnectionId, context.NowMs);
     }
 
     /// <summary>Sends all linked neighbours a change of the player's input, its repeat, or a heartbeat.</summary>
@@ -255,8 +255,7 @@ internal sealed class InputExchanges(
         peers.ForEach(static exchange => exchange.NeedsSignature = false);
         var inputs = new SignedInputs
         {
-            WorldId = _welcome.WorldId,
-            WelcomeTick = _welcome.Tick,
+            ConnectionId = _welcome.ConnectionId,
             LastTick = _sent.Last,
             Inputs = prediction.WriteInputs(first, _sent.Last, 0, _payload).ToArray(),
             PublicKey = context.PublicKey,

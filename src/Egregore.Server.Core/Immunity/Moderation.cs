@@ -95,7 +95,7 @@ internal sealed class Moderation(
         if (
             sessions.Find(PeerId.FromPublicKey(signed.PublicKey.Span)) is not { Inputs: { } inputs } accused
             // Another connection of the same player may have had other inputs for these ticks.
-            || (signed.WorldId, signed.WelcomeTick) != (bodies.Id, inputs.WelcomeTick)
+            || signed.ConnectionId != inputs.ConnectionId
             || !inputs.Contradicts(new InputReader(signed.Inputs.Span, motion.InputSizeBytes, signed.LastTick))
         )
         {

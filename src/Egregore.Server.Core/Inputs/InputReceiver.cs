@@ -14,7 +14,8 @@ internal sealed class InputReceiver(
     WorldSettings settings,
     Transactor transactor,
     SeatChanges changes,
-    Moderation moderation
+    Moderation moderation,
+    RandomSource random
 )
 {
     /// <summary>The time that a client has to send its inputs of an outage or a handoff.</summary>
@@ -27,6 +28,9 @@ internal sealed class InputReceiver(
     private readonly IMotion _motion = settings.Motion;
     private readonly MotionClock _clock = settings.Clock;
     private readonly Simulation _simulation = transactor.Simulation;
+
+    // It starts at random, to tell the connections of this world from those of other zones and of earlier runs.
+    private uint _connectionId = (uint)random.Next(int.MaxValue);
 
     /// <summary>Whether a session's device runs whole ticks, or will once it has loaded the rules.</summary>
     public bool HasReplica(Session session) => settings.IsRollback && session.Prediction == PredictionLevel.Full;
@@ -43,7 +47,7 @@ internal sealed class InputReceiver(
         var tick = _simulation.Tick;
         if (catchUpFromMs is { } ms && settings.HasTicks && !settings.IsRollback)
             tick = Math.Min(_clock.TickAt(ms), tick);
-        session.Inputs = new PlayerInputs(session, _motion, _simulation, tick);
+        session.Inputs = new PlayerInputs(session, _motion, _simulation, tick) { ConnectionId = ++_connectionId };
         if (tick < _simulation.Tick)
             session.Inputs.CatchUp = new(nowMs + CatchUpMs, outageEndMs is { } endMs ? _clock.TickAt(endMs) : null);
     }

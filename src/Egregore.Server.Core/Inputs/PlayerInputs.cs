@@ -52,6 +52,9 @@ internal sealed class PlayerInputs : IInputSource
         WelcomeTick = NewestTick = _latchedTick = welcomeTick;
     }
 
+    /// <summary>Names these inputs in the client's signatures.</summary>
+    public required uint ConnectionId { get; init; }
+
     /// <summary>The tick of the state with which the client was welcomed.</summary>
     public long WelcomeTick { get; }
 

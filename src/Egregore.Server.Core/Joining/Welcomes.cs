@@ -3,7 +3,6 @@ using Egregore.Server.Core.Identity;
 using Egregore.Server.Core.Inputs;
 using Egregore.Server.Core.Links;
 using Egregore.Server.Core.Movement;
-using Egregore.Server.Core.Replication;
 using Egregore.Server.Core.Sessions;
 using Egregore.World;
 
@@ -18,7 +17,6 @@ internal sealed class Welcomes(
     Transactor transactor,
     LinkControl links,
     IceLogins ice,
-    SeatBodies bodies,
     PositionStore positions,
     Corrections corrections,
     AuthorityServices services
@@ -53,7 +51,7 @@ internal sealed class Welcomes(
             State = session.Seat.State,
             Rows = corrections.EncodeRows(session),
             StateTick = positions.TickOf(session.Seat),
-            WorldId = bodies.Id,
+            ConnectionId = session.Inputs?.ConnectionId ?? 0,
             ServerKey = services.Accounts is null ? default : services.Trust.PublicKey,
             TurnUsername = turn.Username,
             TurnPassword = turn.Password,

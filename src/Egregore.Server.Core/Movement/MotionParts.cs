@@ -37,11 +37,11 @@ internal sealed class MotionParts
         simulation.Tick = settings.Clock.TickAt(time.NowMs());
         simulation.StepFailed = exception => log.RuleFailed("the motion's step", exception);
 
-        Bodies = new SeatBodies(settings, ModuleBotsMax + botSeats, transactor.Simulation, services.Random, log, time);
+        Bodies = new SeatBodies(settings, ModuleBotsMax + botSeats, transactor.Simulation, log, time);
         Positions = new PositionStore(settings, transactor);
         var changes = new SeatChanges(settings.Motion, Bodies, Positions, time);
         Moderation = new Moderation(transactor, sessions, services.Reputation, Bodies, changes, kicks, suspects);
-        Inputs = new InputReceiver(settings, transactor, changes, Moderation);
+        Inputs = new InputReceiver(settings, transactor, changes, Moderation, services.Random);
         Stepped = new SteppedSeats(settings, simulation, changes, Inputs, services.Budgets);
         Corrections = new Corrections(settings, transactor, Stepped, Inputs, Bodies, changes, Positions, log);
         Rewind = new LagCompensation(settings, simulation, sessions, seats);

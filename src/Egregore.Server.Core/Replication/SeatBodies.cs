@@ -29,14 +29,12 @@ internal sealed class SeatBodies
     /// <param name="settings">The world's.</param>
     /// <param name="botsMax">The most bots that it has at a time.</param>
     /// <param name="simulation">Has the tables that the game's visibility rule reads.</param>
-    /// <param name="random">Draws the <see cref="Id"/>.</param>
     /// <param name="log">Gets the exceptions of that rule.</param>
     /// <param name="time">The clock.</param>
     public SeatBodies(
         WorldSettings settings,
         int botsMax,
         Simulation simulation,
-        RandomSource random,
         WorldLog log,
         TimeProvider time
     )
@@ -68,13 +66,9 @@ internal sealed class SeatBodies
             IsRangeUnlimited = settings.IsRollback,
             NearRateHz = needsRecentStates ? settings.SendRateHz : InterestManager.NearRateHzDefault,
         };
-        Id = (uint)random.Next(int.MaxValue);
     }
 
     public InterestManager Interest { get; }
-
-    /// <summary>Distinguishes these handles from those of other zones and of earlier runs.</summary>
-    public uint Id { get; }
 
     public int Count => Interest.Count;
 

@@ -24,10 +24,9 @@ public static class InputProof
     /// <summary>Returns the bytes that the signature covers.</summary>
     public static byte[] SigningBytes(SignedInputs inputs)
     {
-        Span<byte> numbers = stackalloc byte[sizeof(uint) + (2 * sizeof(long))];
-        BinaryPrimitives.WriteUInt32LittleEndian(numbers, inputs.WorldId);
-        BinaryPrimitives.WriteInt64LittleEndian(numbers[4..], inputs.WelcomeTick);
-        BinaryPrimitives.WriteInt64LittleEndian(numbers[12..], inputs.LastTick);
+        Span<byte> numbers = stackalloc byte[sizeof(uint) + sizeof(long)];
+        BinaryPrimitives.WriteUInt32LittleEndian(numbers, inputs.ConnectionId);
+        BinaryPrimitives.WriteInt64LittleEndian(numbers[4..], inputs.LastTick);
         return [.. "egregore/inputs/1"u8, .. numbers, .. inputs.Inputs.Span];
     }
 

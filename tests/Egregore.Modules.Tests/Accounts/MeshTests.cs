@@ -86,8 +86,7 @@ public sealed class MeshTests
         var received = world.Sessions.Find(_first.Id)!.Inputs!;
         var inputs = new SignedInputs
         {
-            WorldId = world.Parts.Motion.Bodies.Id,
-            WelcomeTick = received.WelcomeTick,
+            ConnectionId = received.ConnectionId,
             LastTick = received.NewestTick,
             Inputs = new byte[] { 0, 0, 0, 0, 1, 127, 0, 0, 0 },
             PublicKey = key,

@@ -441,8 +441,8 @@ public sealed class ExchangeTests
         Play(seconds: 12);
 
         var (old, next) = (signed[1].As<SignedInputs>(), signed[2].As<SignedInputs>());
-        Assert.Equal(signed[0].As<SignedInputs>().WelcomeTick, old.WelcomeTick);
-        Assert.NotEqual(old.WelcomeTick, next.WelcomeTick);
+        Assert.Equal(signed[0].As<SignedInputs>().ConnectionId, old.ConnectionId);
+        Assert.NotEqual(old.ConnectionId, next.ConnectionId);
     }
 
     [Fact]

@@ -11,8 +11,7 @@ public sealed class InputProofTests : IDisposable
     {
         var inputs = new SignedInputs
         {
-            WorldId = 0x04030201,
-            WelcomeTick = 5,
+            ConnectionId = 0x04030201,
             LastTick = 0x0706,
             Inputs = new byte[] { 0, 0, 0, 0, 40, 127, 0 },
             PublicKey = _key.PublicKey,
@@ -27,7 +26,6 @@ public sealed class InputProofTests : IDisposable
         Assert.Equal(
             Convert.ToHexString("egregore/inputs/1"u8)
                 + "01020304"
-                + "0500000000000000"
                 + "0607000000000000"
                 + "00000000287F00",
             Convert.ToHexString(InputProof.SigningBytes(_signed))
@@ -48,11 +46,7 @@ public sealed class InputProofTests : IDisposable
         [
             _signed with
             {
-                WorldId = 9,
-            },
-            _signed with
-            {
-                WelcomeTick = 9,
+                ConnectionId = 9,
             },
             _signed with
             {

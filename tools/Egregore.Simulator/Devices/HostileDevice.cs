@@ -89,8 +89,7 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
         var tick = World.NowMs * MatrixGame.TickRateHz / 1_000;
         var signed = new SignedInputs
         {
-            WorldId = _welcome.WorldId,
-            WelcomeTick = _welcome.StateTick,
+            ConnectionId = _welcome.ConnectionId,
             LastTick = tick + 4,
             Inputs = Runs(1),
             PublicKey = World.PlayerKeyOf(accused.Key),

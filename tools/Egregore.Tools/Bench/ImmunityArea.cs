@@ -36,8 +36,7 @@ public sealed class ImmunityArea : IBenchArea
         using var key = EcdsaP256.Create();
         var inputs = new SignedInputs
         {
-            WorldId = 1,
-            WelcomeTick = 1,
+            ConnectionId = 1,
             LastTick = SignedTicks + 1,
             Inputs = ChangingInputs(),
             PublicKey = key.PublicKey,

@@ -74,7 +74,7 @@ export const Welcome = message({
   state: null,
   turnUsername: null,
   turnPassword: null,
-  worldId: null,
+  connectionId: null,
   callsPerSecond: 'ushort',
   messagesPerSecond: null,
   bytesPerSecond: 'uint',
