@@ -54,7 +54,7 @@ internal sealed class TableBinding<TRow, TKey, TNativeRow, TNativeKey>(
     {
         foreach (var row in session.Client.Table<TRow, TKey>().Rows)
             Post(null, row);
-        session.Client.ClientCore.Cache.Watch<TRow, TKey>(Post);
+        session.Client.Timeline.Table<TRow, TKey>().Changed += Post;
 
         void Post(TRow? before, TRow? after) => session.Post(MessageKind.Row, "", () => new()
                 {

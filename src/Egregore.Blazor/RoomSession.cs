@@ -6,7 +6,7 @@ namespace Egregore.Blazor;
 /// <summary>What the components of one room share.</summary>
 internal sealed class RoomSession(GameClient client)
 {
-    // The cache never removes a watcher, so each table has one, however many components come and go.
+    // Each table has one listener, however many components come and go.
     private readonly Dictionary<Type, long> _changeCounts = [];
 
     public event Action? Updated;
@@ -25,7 +25,7 @@ internal sealed class RoomSession(GameClient client)
         where TKey : notnull
     {
         if (_changeCounts.TryAdd(typeof(TRow), 0))
-            client.ClientCore.Cache.Watch<TRow, TKey>((_, _) => _changeCounts[typeof(TRow)]++);
+            client.Timeline.Table<TRow, TKey>().Changed += (_, _) => _changeCounts[typeof(TRow)]++;
         return _changeCounts[typeof(TRow)];
     }
 }

@@ -20,7 +20,6 @@ internal sealed class BrowserClient
     private readonly string[] _tables;
     private readonly Game _game;
     private readonly string[] _modules;
-    private readonly ServerClock _clock;
     private StateTrace? _trace;
     private NetworkFeed? _network;
 
@@ -72,7 +71,6 @@ internal sealed class BrowserClient
             _records.Add(RecordType.Settled, new PredictionHead { Number = number, IsConfirmed = isConfirmed }, "");
         Core.Rollback?.Replica.Differed = difference => _records.AddText(RecordType.GameError, $"{difference}");
         Core.Rollback?.Warned = warning => _records.Add(RecordType.Warning, (int)warning, 0);
-        _clock = new ServerClock(Core, game.SmoothDelayMs);
         Core.ReplayReceived += file => file.CopyTo(_records.Add(RecordType.Replay, 0, file.Length));
         _rowFeed = new RowFeed(Core.Cache, tables, _records);
     }
@@ -190,12 +188,14 @@ internal sealed class BrowserClient
 
     private void AddClock(double nowMs)
     {
-        _clock.Advance(nowMs);
+        Core.ServerClock.Advance(nowMs);
+        var times = Core.ServerClock.Times;
         var head = new ClockHead
         {
-            TimeMs = _clock.TimeMs,
-            SmoothTimeMs = _clock.SmoothTimeMs,
-            DelayMs = _clock.DelayMs,
+            TimeMs = Core.ServerClock.TimeMs,
+            SmoothTimeMs = times.SmoothMs,
+            PlayersTimeMs = times.PlayersMs,
+            DelayMs = times.DelayMs,
         };
         _records.Add(RecordType.Clock, head, "");
     }
@@ -204,6 +204,12 @@ internal sealed class BrowserClient
     {
         if (Core.Events.Prediction is not 0 and var number)
             _records.Add(RecordType.Predicted, new PredictionHead { Number = number }, "");
+        if (Core.Events.Timing is { AtMs: not 0 } timing)
+        {
+            var head = new EventTimeHead { AtMs = timing.AtMs, IsInterpolated = timing.IsInterpolated };
+            _records.Add(RecordType.EventTime, head, "");
+        }
+
         bytes.CopyTo(_records.Add(RecordType.Event, index, bytes.Length));
     }
 

@@ -35,6 +35,7 @@ internal sealed class ReplayFeed
         {
             TimeMs = _viewer.TimeMs,
             SmoothTimeMs = _viewer.TimeMs,
+            PlayersTimeMs = _viewer.TimeMs,
             DelayMs = _viewer.TickMs,
         };
         _records.Add(RecordType.Clock, clock, "");

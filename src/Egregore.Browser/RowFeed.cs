@@ -1,4 +1,5 @@
 using Egregore.Browser.Format;
+using Egregore.World;
 using Egregore.World.Client;
 
 namespace Egregore.Browser;
@@ -8,7 +9,7 @@ internal sealed class RowFeed
 {
     private readonly ClientCache _cache;
     private readonly FrameRecords _records;
-    private long _rowTimeMs;
+    private ChangeTiming _timing;
 
     /// <param name="cache">The source of the rows.</param>
     /// <param name="tables">The names of the tables that the page wants. Records name a table by its index.</param>
@@ -37,10 +38,10 @@ internal sealed class RowFeed
         {
             if (IsMuted)
                 return;
-            if (_rowTimeMs != _cache.SmoothTimeMs)
+            if (_timing != _cache.Timing)
             {
-                _rowTimeMs = _cache.SmoothTimeMs;
-                _records.Add(RecordType.RowTime, new RowTimeHead { AtMs = _rowTimeMs }, "");
+                _timing = _cache.Timing;
+                _records.Add(RecordType.RowTime, new RowTimeHead { AtMs = _timing.AtMs, Kind = (uint)_timing.Kind }, "");
             }
 
             row.Span.CopyTo(_records.Add(isThere ? RecordType.Row : RecordType.RowGone, index, row.Length));

@@ -87,6 +87,7 @@ public sealed class ClientCore
         var compression = UncompressedStates.Of(context.Motion);
         Interest = new Interest(context, Server, _neighbours, Network, Datagrams, Inputs, Exchanges, compression);
         _view = new NeighbourView(context, Server, _neighbours, Exchanges, Player, _rollback);
+        ServerClock = new ServerClock(context, Server, _view, _rollback);
         _serverMessages = new ServerMessages(this);
         Cache.Acknowledge = number => Server.Send(Kind.DeltaAck, BitConverter.GetBytes(number));
     }
@@ -194,6 +195,9 @@ public sealed class ClientCore
     /// <summary>The server's clock minus the platform's, in milliseconds.</summary>
     public long ServerOffsetMs => Server.OffsetMs;
 
+    /// <summary>The times at which the world is drawn. The platform advances it once per frame.</summary>
+    public ServerClock ServerClock { get; }
+
     /// <summary>The smoothed round trip to the server, in milliseconds; -1 before the first answer.</summary>
     public double ServerRttMs => Server.RttMs;
 
@@ -249,9 +253,9 @@ public sealed class ClientCore
         Server.Listen();
         Server.AskForLevelIfDue();
         Pacer.SendPaced();
-        if (Server.IsPingDue(_view.HaveLinksChanged()))
+        if (Server.IsPingDue(_view.HaveLinksChanged() || ServerClock.IsReportDue))
         {
-            Server.SendPing(_view.LinkedPlayers());
+            Server.SendPing(_view.LinkedPlayers(), ServerClock.ReportDelay());
             SendReports();
         }
 
@@ -293,6 +297,7 @@ public sealed class ClientCore
         Server.AskForLevel(Budget.Level);
         OnWelcome(welcome! with { State = default });
         Server.TakeOver(session);
+        ServerClock.TakeOver(session.DelayMs);
         Cache.TakeOver(session);
         for (var messages = new BatchReader(known); messages.TryNext(out var message); )
             _serverMessages.Receive(message);
@@ -354,7 +359,8 @@ public sealed class ClientCore
         var tick = (seat?.Motion ?? Player).TakeCallTick();
         // The server runs the call at its tick's time.
         var timeMs = Rules is Still || !Player.HasBegun ? nowMs + ServerOffsetMs : Clock.TimeOf(tick);
-        var request = Cache.Act(call, timeMs, (uint)tick, _view.DrawnPlayers(call, nowMs), (byte)(seat?.Number ?? 0));
+        var seen = _view.DrawnPlayers(call, nowMs, ServerClock.DelayMs);
+        var request = Cache.Act(call, timeMs, (uint)tick, seen, (byte)(seat?.Number ?? 0));
         Pacer.SendPaced();
         return request?.Request ?? 0;
     }

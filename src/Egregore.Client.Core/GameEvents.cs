@@ -31,6 +31,9 @@ public sealed class GameEvents : IPredictedEventListener
     /// </summary>
     public uint Prediction { get; private set; }
 
+    /// <summary>During <see cref="Received"/>: when the event is to be played.</summary>
+    public EventTiming Timing { get; private set; }
+
     bool IPredictedEventListener.IsHeldBack(ReadOnlySpan<byte> message) =>
         ModuleMessageView.TryRead(message, out var view) == VerifyError.None
         && IndexOf(view.Name) is >= 0 and var index
@@ -40,7 +43,7 @@ public sealed class GameEvents : IPredictedEventListener
     {
         Prediction = ++_lastPrediction;
         if (ModuleMessageView.TryRead(message, out var view) == VerifyError.None)
-            Receive(view);
+            Receive(view, timing: default);
         Prediction = 0;
         return _lastPrediction;
     }
@@ -53,7 +56,7 @@ public sealed class GameEvents : IPredictedEventListener
     }
 
     /// <summary>Returns false if the event is malformed. One that only a newer game has is ignored.</summary>
-    internal bool Receive(in ModuleMessageView message)
+    internal bool Receive(in ModuleMessageView message, EventTiming timing)
     {
         if (IndexOf(message.Name) is not (>= 0 and var index))
             return true;
@@ -61,6 +64,7 @@ public sealed class GameEvents : IPredictedEventListener
             return false;
         if (Prediction != 0)
             _unsettled[Prediction] = value;
+        Timing = timing;
         Received?.Invoke(index, value, message.Body.ToArray());
         return true;
     }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Egregore.Client.Core;
 using Egregore.Internal;
@@ -15,7 +16,6 @@ public abstract class PlayerClient
     private readonly Game _game;
     private readonly byte[] _input;
     private Leaderboards? _leaderboards;
-    private SmoothRows? _smooth;
     private double? _chargedMs;
 
     /// <summary>Defines the game for one world. Call <see cref="CreateCore"/> next.</summary>
@@ -39,6 +39,10 @@ public abstract class PlayerClient
     /// <summary>The client core, for what this class does not expose: the mesh, metrics and events.</summary>
     public ClientCore ClientCore { get; private set; } = null!;
 
+    /// <summary>The rows and events as they are drawn. The platform advances it.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Timeline Timeline { get; private set; } = null!;
+
     /// <summary>The room's name, or the code of a private one; empty in the server's main world.</summary>
     public string Room => Definition.Options.Room;
 
@@ -57,9 +61,6 @@ public abstract class PlayerClient
 
     /// <summary>Whether the platform has closed its connections for good.</summary>
     protected bool HasLeft { get; set; }
-
-    /// <summary>The server's time, for drawing. The platform advances it.</summary>
-    protected ServerClock Clock { get; private set; } = null!;
 
     /// <summary>The platform's clock, with fractions where it has them.</summary>
     protected abstract double NowMs { get; }
@@ -111,13 +112,13 @@ public abstract class PlayerClient
         _leaderboards!.Open(name, top, around, per);
 
     /// <summary>
-    /// The rows of a table for drawing, in key order: its <c>[Smooth]</c> fields are interpolated, and all others are
-    /// current. Call it in every frame; interpolation starts with the first call.
+    /// The rows of a table as this frame draws them, in key order, with their <c>[Smooth]</c> fields interpolated. Call
+    /// it in every frame; interpolation starts with the first call.
     /// </summary>
     /// <exception cref="KeyNotFoundException">The game has no such table.</exception>
     public virtual IReadOnlyList<TRow> Smoothed<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull => _smooth!.Of<TRow, TKey>();
+        where TKey : notnull => Timeline.Table<TRow, TKey>().Interpolate();
 
     /// <summary>Creates <see cref="ClientCore"/>. Its modules have not started yet.</summary>
     protected ClientCore CreateCore(
@@ -131,8 +132,7 @@ public abstract class PlayerClient
         ClientCore = new ClientCore(key, PlayerName.Clean(name), Definition, options, seed, platform, (long)NowMs);
         ClientCore.Modules.MessageReceived += (module, message) => ModuleMessageReceived?.Invoke(module, message);
         _leaderboards = new Leaderboards(ClientCore);
-        Clock = new ServerClock(ClientCore, _game.SmoothDelayMs);
-        _smooth = new SmoothRows(ClientCore.Cache, Clock);
+        Timeline = new Timeline(ClientCore.Cache, ClientCore.Events, ClientCore.ServerClock);
         return ClientCore;
     }
 

@@ -10,11 +10,11 @@ public sealed partial class GameClient
     private event Action<object, bool>? Emitted;
 
     /// <summary>The estimated time of the server, in milliseconds since the Unix epoch.</summary>
-    public double TimeMs => Clock.TimeMs;
+    public double TimeMs => ClientCore.ServerClock.TimeMs;
 
     /// <summary>
-    /// Calls a listener with each later event of one type, in <see cref="Update"/>, after the rows of its transaction
-    /// have arrived.
+    /// Calls a listener with each later event of one type, in <see cref="Update"/>, when the rows of its transaction
+    /// are drawn.
     /// </summary>
     /// <param name="listener">Gets each event once. In a rollback room, it may be a predicted one.</param>
     /// <param name="cancelled">Gets a predicted event again if a rollback cancels it.</param>

@@ -92,8 +92,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         ClientCore.RefusedByServer += refusal => NoticeReceived?.Invoke(refusal.Text);
         ClientCore.Announced += text => NoticeReceived?.Invoke(text);
         ClientCore.ChatReceived += (speaker, text) => Said?.Invoke(speaker, text);
-        ClientCore.Events.Received += (_, value, _) => _events.Enqueue((value, false));
-        ClientCore.Events.Cancelled += value => _events.Enqueue((value, true));
+        Timeline.Played += (value, isCancelled) => _events.Enqueue((value, isCancelled));
         ClientCore.Rollback?.Replica.Differed = Console.Error.WriteLine;
         var period = TimeSpan.FromSeconds(IdleCheckSeconds);
         _idleTimer = time.CreateTimer(_ => CheckIdle(), null, period, period);
@@ -261,10 +260,13 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     /// <inheritdoc cref="LocalSeats.Add" path="/*[not(self::summary)]"/>
     public LocalSeat AddSeat(string name, int? number = null) => ClientCore.Seats.Add(name, number);
 
-    /// <summary>The cached rows of a table, including the changes of this client's predicted reducer calls.</summary>
+    /// <summary>
+    /// The rows of a table as they are drawn, including this client's predictions. A row with a position appears,
+    /// changes and disappears when the drawn time reaches that change. To interpolate, use <c>Smoothed</c>.
+    /// </summary>
     public Table<TRow, TKey> Table<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull => ClientCore.Cache.Db.Table<TRow, TKey>();
+        where TKey : notnull => Timeline.Table<TRow, TKey>().Rows;
 
     /// <summary>
     /// Returns the name of a current player or of one of the last 1,000. If the name is unknown, returns the first six
@@ -355,7 +357,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         _platform.Pump((long)now);
         RunFrame((long)now, now);
         UpdatePlayers(now);
-        Clock.Advance(now);
+        Timeline.Draw(now);
         Charge(now);
         // The program can add listeners only after the join, so earlier events wait for its first update.
         if (_hasJoined)

@@ -47,11 +47,11 @@ public abstract partial class Game : GameSystem
     public virtual int SightRange => 64;
 
     /// <summary>
-    /// The interpolation delay of <see cref="SmoothAttribute">smoothed fields</see>, 0 to 5,000 milliseconds. Clients
-    /// draw them as they were at the server time <c>now - RTT / 2 - SmoothDelayMs</c>. It should cover the period of
-    /// the loop that writes them, one server tick, and the network's jitter. Default 150.
+    /// Fixes the interpolation delay of <see cref="SmoothAttribute">smoothed fields</see>, at up to 5,000 milliseconds.
+    /// Clients draw them as they were at the server time <c>now - RTT / 2 - delay</c>. Default 0: each client adapts
+    /// the delay to its line, up to 150 milliseconds, or more if a slower loop moves the rows.
     /// </summary>
-    public virtual int SmoothDelayMs => 150;
+    public virtual int SmoothDelayMs => 0;
 
     /// <summary>
     /// The limits of one reducer call: steps, depth of recursion, memory and time. They stop runaway code.

@@ -3,7 +3,7 @@ using Egregore.World.Rollback;
 
 namespace Egregore.Testing;
 
-/// <content>Events and smoothed rows.</content>
+/// <content>Events and replays.</content>
 public sealed partial class TestPlayer
 {
     private const int EventsMax = 10_000;
@@ -11,13 +11,14 @@ public sealed partial class TestPlayer
     private readonly Queue<object> _events = new();
     private readonly Queue<object> _cancelledEvents = new();
 
-    /// <summary>The events of one type among the last 10,000 that the player has received, oldest first.</summary>
+    /// <summary>The events of one type among the last 10,000 that the player has played, oldest first.</summary>
+    /// <remarks>An event is played when the rows of its transaction are drawn.</remarks>
     /// <exception cref="ArgumentException">The record is not an <c>[Event]</c> of the game or its modules.</exception>
     public IReadOnlyList<TEvent> Events<TEvent>()
         where TEvent : class, IFlatTable<TEvent> =>
         ClientCore.World.EventOf<TEvent>() is null
             ? throw new ArgumentException($"{ClientCore.World.Name} has no event {typeof(TEvent).Name}.")
-            : [.. _events.OfType<TEvent>()];
+            : Played<TEvent>(_events);
 
     /// <summary>
     /// Fetches a file with at least the last seconds of a rollback room's match, and advances time until it has
@@ -43,13 +44,12 @@ public sealed partial class TestPlayer
     /// The events of <see cref="Events{TEvent}"/> that a rollback has cancelled after they were played.
     /// </summary>
     public IReadOnlyList<TEvent> CancelledEvents<TEvent>()
-        where TEvent : class, IFlatTable<TEvent> => [.. _cancelledEvents.OfType<TEvent>()];
+        where TEvent : class, IFlatTable<TEvent> => Played<TEvent>(_cancelledEvents);
 
-    /// <inheritdoc/>
-    public override IReadOnlyList<TRow> Smoothed<TRow, TKey>()
+    private TEvent[] Played<TEvent>(Queue<object> events)
     {
-        Clock.Advance(NowMs);
-        return base.Smoothed<TRow, TKey>();
+        Look();
+        return [.. events.OfType<TEvent>()];
     }
 
     private void OnDesync(StateDifference difference)

@@ -30,8 +30,7 @@ public sealed partial class TestPlayer : PlayerClient
         ClientCore.Modules.Start(game);
 
         ClientCore.Cache.Settled = OnSettled;
-        ClientCore.Events.Received += (_, value, _) => Collect(_events, value);
-        ClientCore.Events.Cancelled += value => Collect(_cancelledEvents, value);
+        Timeline.Played += OnPlayed;
         if (ClientCore.Rollback?.Replica is { } replica)
             (replica.ChecksDeterminism, replica.Differed) = (world.Options.ChecksDeterminism, OnDesync);
         ClientCore.ChatReceived += (speaker, text) => Collect(_chat, (speaker, text));
@@ -271,6 +270,7 @@ public sealed partial class TestPlayer : PlayerClient
     {
         Client.Poll();
         RunFrame(Client.NowMs, MotionClock?.Invoke() ?? Client.NowMs);
+        DrawIfDue();
         if (Refusal is { } refusal)
             FailCalls(ClientCore.ServerRefusal?.Code ?? RefusalCode.Forbidden, refusal);
     }

@@ -341,6 +341,7 @@ public sealed class WorldBuilder
             Events = [.. _events],
             ZoneCells = _zoneCells,
             IsRollback = IsRollback,
+            IsStill = IsStill || _motion is null,
             UsesMesh = UsesMesh,
             SmoothDelayMs = SmoothDelayMs,
             HidesPositions = HidesPositions,

@@ -108,8 +108,14 @@ public sealed class WorldDefinition
     /// <summary>The world's seed and room.</summary>
     public WorldOptions Options { get; }
 
-    /// <summary>The interpolation delay of smoothed fields.</summary>
+    /// <summary>The game's fixed interpolation delay, in milliseconds; 0 if each client adapts its own.</summary>
     public int SmoothDelayMs { get; internal init; }
+
+    /// <summary>The interpolation delay of a client on a good line, for code that cannot know the real one.</summary>
+    public int UsualDelayMs => SmoothDelayMs > 0 ? SmoothDelayMs : 100;
+
+    /// <summary>Whether players have no position.</summary>
+    internal bool IsStill { get; init; }
 
     /// <summary>Whether the game has fog of war. Lazy, because a client may lack the code of that rule.</summary>
     public Lazy<bool>? HidesPositions { get; internal init; }
@@ -191,6 +197,7 @@ public sealed class WorldDefinition
             Events = Events,
             ZoneCells = ZoneCells,
             SmoothDelayMs = SmoothDelayMs,
+            IsStill = IsStill,
             UsesMesh = UsesMesh,
             HidesPositions = HidesPositions,
             TeamOf = TeamOf,

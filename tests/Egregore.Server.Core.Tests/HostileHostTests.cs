@@ -47,7 +47,7 @@ public sealed partial class HostileHostTests
     {
         const int Rows = 1_000;
         var delta = new PartWriter();
-        new DeltaHeader(IsReset: true, Ack: 0, Transaction: 1, SmoothTimeMs: 0).Write(delta);
+        new DeltaHeader(IsReset: true, Ack: 0, Transaction: 1, TimeMs: 0).Write(delta);
         delta.Varint((ulong)SectionParts.Layout);
         delta.Text("unknown");
         new RowLayout(new byte[templateBytes], [], 0).Write(delta);

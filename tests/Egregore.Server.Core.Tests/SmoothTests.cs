@@ -67,20 +67,20 @@ public sealed class SmoothTests
     public void A_value_that_is_not_finite_leaves_no_trace_after_a_rollback(float odd)
     {
         var pucks = new TestWorld<Rink>().Join("Ada").ClientCore.Cache.Db.Table<Rink.Puck, int>();
-        var tracks = new SmoothTracks<Rink.Puck, int>((TableDefinition<Rink.Puck, int>)pucks.Definition, delayMs: 50);
+        var tracks = new SmoothTracks<Rink.Puck, int>((TableDefinition<Rink.Puck, int>)pucks.Definition);
 
-        tracks.Change(At(0), At(odd), atMs: 1_000);
+        tracks.Change(At(0), At(odd), new(ChangeKind.Early, 1_000), delayMs: 50);
         Assert.Equal(odd, tracks.At(At(odd), 1_000).X);
-        tracks.Change(At(odd), At(30), atMs: -1_000);
+        tracks.Change(At(odd), At(30), new(ChangeKind.Corrected, 1_000), delayMs: 50);
         Assert.Equal(30, tracks.At(At(30), 1_010).X);
 
         static Rink.Puck At(float x) => new(0, 0, 0, x);
     }
 
     [Fact]
-    public void Without_a_delay_rows_have_their_newest_values()
+    public void With_the_shortest_delay_rows_have_their_newest_values()
     {
-        var world = new TestWorld(() => new Horde { DelayMs = 0 });
+        var world = new TestWorld(() => new Horde { DelayMs = 1 });
         var ada = world.Join("Ada");
         ada.Call(Horde.Calls.Spawn(1));
         for (var frame = 0; frame < 60; frame++)

@@ -66,7 +66,7 @@ describe('the breakdown of traffic', () => {
     const breakdown = newBreakdown({ layouts: () => [[2, { name: 'balls', fields: ['at', 'spin', undefined] }]] });
     const head = [Kind.Delta, ...uint32(9), 1, 0];
     // The table with its clock, and one row: its handle, baseline, mask and two lanes.
-    const rows = [...head, (2 << 3) | 2, 50, 1, 4, 3, 0b11, 0x80, 1, 7];
+    const rows = [...head, (2 << 4) | 2, 50, 1, 4, 3, 0b11, 0x80, 1, 7];
     const snapshot = [Kind.Snapshot, ...new Uint8Array(14)];
     const shares = breakdown.splitDatagram(Uint8Array.of(Kind.Batch, ...uint32(rows.length), ...rows, ...snapshot));
     expect(listed(shares)).toEqual([

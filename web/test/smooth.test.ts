@@ -1,47 +1,124 @@
 import { describe, expect, it } from 'vitest';
-import { Smoother } from '../src/client/smooth';
-import { Table } from '../src/client/table';
+import type { GameDescription } from '../src/client/description';
+import type { Row } from '../src/client/rows';
+import { Timeline } from '../src/client/timeline';
+import { ChangeKind } from '../src/client/timing';
 
 const DELAY_MS = 150;
 
+/** One table, and a page that draws it. */
+function drawing(smooth: string[], delayMs = DELAY_MS) {
+  const timeline = new Timeline({ tables: [{ key: 'id', smooth, isOnTimeline: true }] } as GameDescription);
+  const frame = (timeMs: number) => timeline.draw({ smoothTimeMs: timeMs, playersTimeMs: timeMs + 50, delayMs }, []);
+  frame(0);
+  return {
+    timeline,
+    frame,
+    table: timeline.tables[0]!,
+    change: (row: Row, atMs = 0, kind: number = atMs ? ChangeKind.Early : ChangeKind.Immediate, exists = true) =>
+      timeline.change(0, row, exists, { kind, atMs }),
+  };
+}
+
 function monsters() {
-  const smoother = new Smoother(['at', 'size']);
-  const table = new Table('id', smoother);
+  const { table, change, frame, timeline } = drawing(['at', 'size']);
+  const rowAt = (x: number, health = 3) => ({ id: 1, at: { x, y: 7 }, size: 2 * x, health });
   return {
     table,
-    put: (atMs: number, x: number, health = 3) =>
-      table.change({ id: 1, at: { x, y: 7 }, size: 2 * x, health }, true, atMs, DELAY_MS),
+    change,
+    timeline,
+    put: (atMs: number, x: number, health?: number) => change(rowAt(x, health), atMs),
+    correct: (atMs: number, x: number) => change(rowAt(x), atMs, ChangeKind.Corrected),
+    receive: (atMs: number, x: number, health?: number, kind: number = ChangeKind.Delayed) =>
+      change(rowAt(x, health), atMs, kind),
+    remove: (atMs: number) => change({ id: 1 }, atMs, atMs ? ChangeKind.Delayed : ChangeKind.Immediate, false),
     draw(timeMs: number) {
-      smoother.draw(timeMs);
-      return (table.get(1)!['at'] as { x: number }).x;
+      frame(timeMs);
+      return (table.get(1)?.['at'] as { x: number } | undefined)?.x;
     },
   };
 }
 
+describe('the timeline', () => {
+  it('shows an insert, a change and a delete when the drawn time reaches them', () => {
+    const { table, receive, remove, draw } = monsters();
+    receive(1_000, 0);
+    receive(1_050, 10, 2);
+    remove(1_100);
+    expect([990, 1_000, 1_025].map(draw)).toEqual([undefined, 0, 5]);
+    expect(table.get(1)!['health']).toBe(3);
+    expect(draw(1_090)).toBe(10);
+    expect(table.get(1)!['health']).toBe(2);
+    expect(draw(1_100)).toBeUndefined();
+  });
+
+  it('draws a row once that has come and gone between two frames, unless that was long ago', () => {
+    const { receive, remove, draw } = monsters();
+    receive(1_000, 4);
+    remove(1_010);
+    expect([990, 1_020, 1_030].map(draw)).toEqual([undefined, 4, undefined]);
+    receive(1_100, 5);
+    remove(1_110);
+    expect(draw(2_000)).toBeUndefined();
+  });
+
+  it('keeps a deleted row apart from the next one with its key, and jumps at a teleport', () => {
+    const { receive, remove, draw } = monsters();
+    receive(1_000, 0);
+    receive(1_050, 10);
+    remove(1_070);
+    receive(1_100, 500);
+    receive(1_150, 900, 3, ChangeKind.Teleported);
+    expect([1_025, 1_060, 1_080, 1_100, 1_140, 1_150].map(draw)).toEqual([5, 10, undefined, 500, 500, 900]);
+  });
+
+  it("shows the player's own call at once, with the earlier changes of its row", () => {
+    const { table, receive, put, draw } = monsters();
+    receive(1_000, 0);
+    receive(1_050, 10, 2);
+    put(1_100, 20, 1);
+    expect([990, 1_025, 1_075].map(draw)).toEqual([0, 5, 15]);
+    expect(table.get(1)!['health']).toBe(1);
+  });
+
+  it('plays events in their order, each at its time', () => {
+    const { timeline, draw } = monsters();
+    const played: string[] = [];
+    timeline.addEvent(() => played.push('with players'), { atMs: 1_000, isInterpolated: false });
+    timeline.addEvent(() => played.push('with rows'), { atMs: 1_000, isInterpolated: true });
+    timeline.addEvent(() => played.push('own'));
+    timeline.addEvent(() => played.push('before the clock was set back'), { atMs: 9_000, isInterpolated: true });
+    const counts = [940, 960, 1_000].map((timeMs) => {
+      draw(timeMs);
+      for (const play of timeline.takeEvents()) play();
+      return played.length;
+    });
+    expect(counts).toEqual([0, 1, 4]);
+  });
+});
+
 describe('smoothed fields', () => {
   it('turns a quaternion along the shorter arc', () => {
-    const smoother = new Smoother(['turn']);
-    const table = new Table('id', smoother);
-    table.change({ id: 1, turn: { x: 0, y: 0, z: 0, w: 1 } }, true);
-    table.change({ id: 1, turn: { x: -0.6, y: 0, z: 0, w: -0.8 } }, true, 1000, 100);
-    smoother.draw(950);
+    const { table, change, frame } = drawing(['turn'], 100);
+    change({ id: 1, turn: { x: 0, y: 0, z: 0, w: 1 } });
+    change({ id: 1, turn: { x: -0.6, y: 0, z: 0, w: -0.8 } }, 1000);
+    frame(950);
     expect(table.get(1)).toMatchObject({ turn: { x: 0.3, w: 0.9 } });
   });
 
   it('take no rectangle for a quaternion', () => {
-    const smoother = new Smoother(['box']);
-    const table = new Table('id', smoother);
-    table.change({ id: 1, box: { x: -4.5, y: 0.5, w: 0.5, h: 0.5 } }, true);
-    table.change({ id: 1, box: { x: 0.5, y: 0.5, w: 0.5, h: 0.5 } }, true, 1000, 100);
-    smoother.draw(950);
+    const { table, change, frame } = drawing(['box'], 100);
+    change({ id: 1, box: { x: -4.5, y: 0.5, w: 0.5, h: 0.5 } });
+    change({ id: 1, box: { x: 0.5, y: 0.5, w: 0.5, h: 0.5 } }, 1000);
+    frame(950);
     expect(table.get(1)).toMatchObject({ box: { x: -2, w: 0.5 } });
   });
 
   it('leave a row at rest untouched while another moves', () => {
-    const { table, put, draw } = monsters();
+    const { table, change, put, draw } = monsters();
     const resting = { id: 2, at: { x: 1, y: 1 }, size: 1 };
-    table.change({ ...resting, size: 0 }, true);
-    table.change(resting, true, 1000, DELAY_MS);
+    change({ ...resting, size: 0 });
+    change(resting, 1000);
     put(0, 0);
     draw(5000);
     Object.freeze(resting);
@@ -64,20 +141,20 @@ describe('smoothed fields', () => {
   });
 
   it('glide all the way when a row at rest is corrected', () => {
-    const { put, draw } = monsters();
+    const { put, correct, draw } = monsters();
     put(0, 0);
-    put(-10_000, 2);
+    correct(10_000, 2);
     expect([10_000, 10_050, 10_100].map(draw)).toEqual([0, 1, 2]);
   });
 
   it('glide from the past to the prediction when a seat takes a row', () => {
-    const { put, draw } = monsters();
+    const { put, correct, draw } = monsters();
     put(0, 0);
     put(10_150, 3);
     expect(draw(10_050)).toBe(1);
-    put(-10_050, 5);
+    correct(10_050, 5);
     put(10_060, 6);
-    expect([10_060, 10_110, 10_160].map(draw)).toEqual([2, 4, 6]);
+    expect([10_060, 10_460, 10_860].map(draw)).toEqual([expect.closeTo(2.4), expect.closeTo(4.2), 6]);
   });
 
   it('lie between the values around the drawn time, while other fields are current', () => {
@@ -92,26 +169,25 @@ describe('smoothed fields', () => {
   });
 
   it('glide over the correction of a rollback, and keep their speed', () => {
-    const { put, draw } = monsters();
+    const { put, correct, draw } = monsters();
     put(0, 0);
     put(10_000, 30);
     put(10_050, 40);
-    put(-10_050, 140);
+    correct(10_050, 140);
     put(10_100, 150);
     put(10_150, 160);
     expect([10_025, 10_050, 10_100, 10_150].map(draw)).toEqual([35, 40, 100, 160]);
   });
 
   it("can be parts of a struct, such as a body's pose, whose other parts are current", () => {
-    const smoother = new Smoother(['body.at']);
-    const table = new Table('id', smoother);
+    const { table, change, frame } = drawing(['body.at']);
     const put = (atMs: number, x: number, shape: string) =>
-      table.change({ id: 1, body: { at: { x }, shape } }, true, atMs, DELAY_MS);
+      change({ id: 1, body: { at: { x }, shape } }, atMs);
     put(0, 0, 'Box');
     put(10_000, 30, 'Box');
     put(10_050, 30, 'Sphere');
     put(10_100, 50, 'Sphere');
-    smoother.draw(10_050);
+    frame(10_050);
     expect(table.get(1)).toEqual({ id: 1, body: { at: { x: 40 }, shape: 'Sphere' } });
   });
 
@@ -135,27 +211,27 @@ describe('smoothed fields', () => {
   });
 
   it.each([NaN, Infinity])('jump to and from %d, also in a rollback', (odd) => {
-    const { put, draw } = monsters();
+    const { put, correct, draw } = monsters();
     put(0, 0);
     put(10_000, odd);
     expect([9_950, 10_000].map(draw)).toEqual([0, odd]);
-    put(-10_000, 30);
+    correct(10_000, 30);
     put(10_050, 40);
     expect(draw(10_025)).toBe(35);
-    put(-10_050, odd);
+    correct(10_050, odd);
     expect(draw(10_050)).toBe(odd);
     put(10_100, 50);
     expect(draw(10_100)).toBe(50);
   });
 
   it('jump for a prediction, and for a row that was deleted and inserted', () => {
-    const { table, put, draw } = monsters();
+    const { remove, put, draw } = monsters();
     put(0, 0);
     put(10_000, 30);
     put(0, 500);
     expect(draw(9_900)).toBe(500);
     put(10_050, 510);
-    table.change({ id: 1 }, false, 10_100, DELAY_MS);
+    remove(0);
     put(10_150, 900);
     expect(draw(10_000)).toBe(900);
   });

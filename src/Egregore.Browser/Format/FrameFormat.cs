@@ -70,6 +70,9 @@ internal enum RecordType : byte
 
     /// <summary>The record's source is a <see cref="HostWarning"/>.</summary>
     Warning,
+
+    /// <summary>An <see cref="EventTimeHead"/>. Without it, the next event is played at once.</summary>
+    EventTime,
 }
 
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
@@ -89,10 +92,17 @@ internal struct PredictionHead
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal struct RowTimeHead
 {
-    /// <summary>
-    /// The server time of the rows' smoothed fields; 0 if they apply at once, and negated for a correction.
-    /// </summary>
+    /// <summary>The <c>ChangeTiming</c> of the following rows.</summary>
     public double AtMs;
+    public uint Kind;
+}
+
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal struct EventTimeHead
+{
+    /// <summary>The <c>EventTiming</c> of the next event.</summary>
+    public double AtMs;
+    public bool IsInterpolated;
 }
 
 /// <summary>See <see cref="ServerClock"/>.</summary>
@@ -101,6 +111,7 @@ internal struct ClockHead
 {
     public double TimeMs;
     public double SmoothTimeMs;
+    public double PlayersTimeMs;
     public int DelayMs;
 }
 

@@ -23,6 +23,9 @@ internal sealed class NeighbourView(
     // A player walks a small part of its width in this time.
     private const int SoonerToleranceMs = 8;
 
+    /// <summary>How far behind the server's clock a player without a link is drawn, in milliseconds.</summary>
+    public double UnlinkedDelayMs => DrawDelayMs(linkedMs: double.PositiveInfinity, isBot: false);
+
     private bool HasLagCompensation => context.Motion.RewindMs > 0 && !context.World.IsRollback;
 
     /// <inheritdoc cref="ClientCore.TryShow"/>
@@ -45,13 +48,21 @@ internal sealed class NeighbourView(
     /// </remarks>
     private double DrawDelayMs(Neighbour neighbour, bool usesLink = true)
     {
+        var isLinked = usesLink && neighbour.Exchange == ExchangeState.Ahead;
+        var linkedMs = isLinked ? exchanges!.Find(neighbour.Peer)!.ArrivalMs : double.PositiveInfinity;
+        return DrawDelayMs(linkedMs, neighbour.IsBot);
+    }
+
+    /// <param name="linkedMs">How long after their tick the player's inputs arrive over a link.</param>
+    /// <param name="isBot">A bot is not extrapolated.</param>
+    private double DrawDelayMs(double linkedMs, bool isBot)
+    {
         var tickMs = 1_000.0 / context.Motion.TickRateHz;
         var knownMs =
             Math.Max(0, server.RttMs / 2)
             + (Math.Ceiling((double)context.Motion.TickRateHz / server.SendRateHz) * tickMs);
         // The peer chooses when its inputs arrive, so that can only shorten the delay.
-        if (usesLink && neighbour.Exchange == ExchangeState.Ahead)
-            knownMs = Math.Min(knownMs, exchanges!.Find(neighbour.Peer)!.ArrivalMs + tickMs);
+        knownMs = Math.Min(knownMs, linkedMs + tickMs);
         knownMs += ProtocolLimits.JitterMs + server.PauseMs;
         if (context.Budget.Level != PredictionLevel.Full && !HasLagCompensation)
             return knownMs + (context.World.IsRollback ? 0 : NearIntervalMs);
@@ -60,7 +71,7 @@ internal sealed class NeighbourView(
             0,
             context.Motion.RewindMs > 0
                 ? Math.Min(knownMs, context.Motion.RewindMs - leadMs)
-                : knownMs - (neighbour.IsBot ? 0 : ExtrapolatedMsMax)
+                : knownMs - (isBot ? 0 : ExtrapolatedMsMax)
         );
     }
 
@@ -103,7 +114,7 @@ internal sealed class NeighbourView(
     /// <summary>
     /// For lag compensation: the moments at which the last frame showed the players that a call names, and the nearest.
     /// </summary>
-    public ImmutableArray<SeenPlayer> DrawnPlayers(ReducerCall call, long nowMs)
+    public ImmutableArray<SeenPlayer> DrawnPlayers(ReducerCall call, long nowMs, int delayMs)
     {
         const int FrameMsMax = 100;
         if (!HasLagCompensation)
@@ -129,7 +140,7 @@ internal sealed class NeighbourView(
         }
 
         // Handle 0 stands for the rows.
-        var rowsAgoMs = context.Clock.TimeOf(own.Tick + 1) - (nowMs + server.OffsetMs) + (server.RttMs / 2);
+        var rowsAgoMs = context.Clock.TimeOf(own.Tick + 1) - (nowMs + server.OffsetMs) + (server.RttMs / 2) + delayMs;
         return [Seen(0, rowsAgoMs), .. seen.Take(ProtocolLimits.SeenPlayersMax - 1).Select(one => one.Player)];
 
         static SeenPlayer Seen(ushort handle, double agoMs) =>

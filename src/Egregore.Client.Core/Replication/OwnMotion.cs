@@ -372,7 +372,7 @@ public sealed class OwnMotion
     private void ShowRows()
     {
         if (Predictor.HasRows)
-            _context.Cache.RaiseChanges(Predictor.ShownMs);
+            _context.Cache.RaiseChanges(new(ChangeKind.Early, Predictor.ShownMs));
     }
 
     /// <summary>Makes a tick the newest one, without steps. Skipped ticks get the inputs that the server ran.</summary>

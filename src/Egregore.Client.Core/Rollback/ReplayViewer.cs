@@ -68,7 +68,7 @@ public sealed class ReplayViewer
             timeMs = _clock.TimeOf(tick = _replica.Tick + ticksMax);
         while (_replica.Tick < tick && (_replica.Tick < _replica.ConfirmedTick || TryApplyNextPart()))
             _replica.Advance(Math.Min(tick, _replica.ConfirmedTick));
-        Cache.RaiseChanges(isSeek ? 0 : _clock.TimeOf(tick));
+        Cache.RaiseChanges(isSeek ? default : new(ChangeKind.Early, _clock.TimeOf(tick)));
         if (_replica.State != ReplicaState.Synchronized)
             throw new InvalidDataException("The rules have changed since this replay was recorded.");
         _replica.RaiseEvents(isSeek ? _skipped : Events);

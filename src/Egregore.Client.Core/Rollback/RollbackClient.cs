@@ -217,18 +217,18 @@ public sealed class RollbackClient
             if (ticks > 1 || _prediction.ChangedTick != Replica.Tick)
                 CountRollback(ticks);
             Replica.Advance(Replica.Tick);
-            _context.Cache.RaiseChanges(-_context.Clock.TimeOf(Replica.Tick));
+            _context.Cache.RaiseChanges(new(ChangeKind.Corrected, _context.Clock.TimeOf(Replica.Tick)));
         }
 
         // Rows are drawn between the two newest ticks, so a long frame must report both.
         if (tick > Replica.Tick + 1)
         {
             Replica.Advance(tick - 1);
-            _context.Cache.RaiseChanges(_context.Clock.TimeOf(Replica.Tick));
+            _context.Cache.RaiseChanges(new(ChangeKind.Early, _context.Clock.TimeOf(Replica.Tick)));
         }
 
         Replica.Advance(tick);
-        _context.Cache.RaiseChanges(_context.Clock.TimeOf(Replica.Tick));
+        _context.Cache.RaiseChanges(new(ChangeKind.Early, _context.Clock.TimeOf(Replica.Tick)));
         Replica.RaiseEvents(_events);
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Egregore.Protocol;
+using Egregore.World;
 
 namespace Egregore.Client.Core;
 
@@ -82,7 +83,8 @@ internal sealed class ServerMessages(ClientCore client)
             case Kind.CallResult or Kind.Delta:
                 return ReceiveRows(kind, payload) == RefusalCode.None;
             case Kind.Event when ModuleMessageView.TryRead(payload, out var emitted) == Ok:
-                return client.Events.Receive(emitted);
+                var serverMs = client.Context.NowMs + client.ServerOffsetMs;
+                return client.Events.Receive(emitted, EventTiming.Unpack(sequence, serverMs));
             case Kind.Snapshot:
                 return client.Interest.ReceiveSnapshot(sequence, payload);
             case Kind.Seat:

@@ -277,11 +277,11 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     /// <summary>A wrong estimate of the server's clock makes inputs late, so the next ping comes sooner.</summary>
     public void DoubtClock() => _isClockInDoubt = true;
 
-    /// <param name="haveLinksChanged">Whether the server needs a new list of linked players.</param>
-    public bool IsPingDue(bool haveLinksChanged)
+    /// <param name="hasViewChanged">Whether lag compensation needs to hear when this client draws what.</param>
+    public bool IsPingDue(bool hasViewChanged)
     {
         var intervalMs =
-            haveLinksChanged ? ViewIntervalMs
+            hasViewChanged ? ViewIntervalMs
             : _burstLeft > 0 ? BurstIntervalMs
             : _isClockInDoubt ? DoubtIntervalMs
             : PingIntervalMs;
@@ -289,7 +289,8 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     }
 
     /// <param name="linked">The linked players, and the times at which this client draws them.</param>
-    public void SendPing(ImmutableArray<SeenPlayer> linked)
+    /// <param name="delayMs">The interpolation delay.</param>
+    public void SendPing(ImmutableArray<SeenPlayer> linked, int delayMs)
     {
         // The player's calls run in its own ticks, about half a tick after they are made.
         var viewMs = prediction.Lead.OffsetMs - OffsetMs + (RttMs / 2) + (500.0 / context.Motion.TickRateHz);
@@ -304,6 +305,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
             RttMs = WireRttMs,
             Linked = linked,
             ViewMs = (ushort)Math.Clamp(viewMs, 0, ushort.MaxValue),
+            DelayMs = (ushort)(context.Motion.RewindMs > 0 ? delayMs : 0),
         };
         Send(Kind.Ping, ping.ToArray());
     }

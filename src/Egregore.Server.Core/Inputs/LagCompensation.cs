@@ -55,17 +55,17 @@ internal sealed class LagCompensation(
             return null;
         // Players are drawn one snapshot behind the newest.
         var behindMs = (1_000.0 / settings.SendRateHz) + ProtocolLimits.JitterMs;
-        var agoMs = Math.Min(_motion.RewindMs, ViewDelayMsOf(player)!.Value + behindMs);
+        var agoMs = Math.Min(_motion.RewindMs, viewer.Device.Report.ViewDelayMs + behindMs);
         foreach (var linked in viewer.Device.Report.DrawnSooner)
             agoMs -= linked.Handle == other.Handle ? Math.Max(0, (int)linked.AgoMs) : 0;
         return other.History?.At(simulation.Tick - (agoMs * _motion.TickRateHz / 1_000));
     }
 
-    public int? ViewDelayMsOf(PeerId player)
+    public int? RowDelayMsOf(PeerId player)
     {
         var hasClaimedOwn = _caller?.Peer == player && _count > 0 && _seen[0].Handle == 0;
         if (!hasClaimedOwn)
-            return sessions.Find(player)?.Device.Report.ViewDelayMs;
+            return sessions.Find(player)?.Device.Report.RowDelayMs;
         var lateMs = _clock.TimeOf(simulation.Tick + 1) - _clock.TimeOf(_callTick);
         return (int)Math.Clamp(lateMs + _seen[0].AgoMs, 0, _motion.RewindMs);
     }

@@ -15,6 +15,9 @@ internal sealed class ClientReport
     /// </summary>
     public int ViewDelayMs { get; private set; }
 
+    /// <summary>The same for smoothed fields, so with the client's interpolation delay.</summary>
+    public int RowDelayMs { get; private set; }
+
     /// <summary>What to take off <see cref="ViewDelayMs"/> for linked players.</summary>
     public SeenPlayer[] DrawnSooner { get; private set; } = [];
 
@@ -29,6 +32,7 @@ internal sealed class ClientReport
         if (ping.ViewMs == 0)
             return;
         ViewDelayMs = ping.ViewMs;
+        RowDelayMs = ping.ViewMs + ping.DelayMs;
         var linked = new SeenPlayer[Math.Min(ping.Linked.Count, ProtocolLimits.SeenPlayersMax)];
         for (var i = 0; i < linked.Length; i++)
             linked[i] = ping.Linked[i];

@@ -5,7 +5,7 @@ namespace Egregore.Server.Core.Sessions;
 /// <summary>Deltas and events that wait, in order, for room in a session's send queue.</summary>
 internal sealed class DeltaBacklog
 {
-    public Queue<(Kind Kind, byte[] Payload)> Messages { get; } = new();
+    public Queue<(Kind Kind, byte[] Payload, uint? Sequence)> Messages { get; } = new();
 
     public long Bytes { get; set; }
 

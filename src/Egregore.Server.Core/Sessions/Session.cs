@@ -128,8 +128,8 @@ internal sealed class Session
     /// <summary>
     /// Queues a message. False if there is no connection, or if the client reads too slowly and is disconnected.
     /// </summary>
-    public bool Send(Kind kind, ReadOnlySpan<byte> payload) =>
-        _connection is { } connection && connection.Send(kind, Interlocked.Increment(ref _sequence), payload);
+    public bool Send(Kind kind, ReadOnlySpan<byte> payload, uint? sequence = null) =>
+        _connection?.Send(kind, sequence ?? Interlocked.Increment(ref _sequence), payload) == true;
 
     /// <summary>The session of one of its device's seats; null unless that has joined and not left.</summary>
     public Session? FindSeat(int number)

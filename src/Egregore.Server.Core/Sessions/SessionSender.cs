@@ -30,9 +30,9 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
 
     public bool HasBacklogFor(Session session) => HasBacklog && _backlogs.ContainsKey(session);
 
-    public bool Send(Session session, Kind kind, ReadOnlySpan<byte> payload)
+    public bool Send(Session session, Kind kind, ReadOnlySpan<byte> payload, uint? sequence = null)
     {
-        if (!session.Send(kind, payload))
+        if (!session.Send(kind, payload, sequence))
             return false;
         if (_unflushed.Count < sessionsMax)
             FlushLater(session);
@@ -40,7 +40,7 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
     }
 
     /// <summary>Holds a delta or an event back if earlier ones wait, or the send queue is filling up.</summary>
-    public void SendOrDefer(Session session, Kind kind, ReadOnlySpan<byte> payload)
+    public void SendOrDefer(Session session, Kind kind, ReadOnlySpan<byte> payload, uint? sequence = null)
     {
         if (
             kind is not (Kind.Delta or Kind.Event or Kind.Part)
@@ -48,13 +48,13 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
             || (!HasBacklogFor(session) && HasQueueSpace(connection))
         )
         {
-            Send(session, kind, payload);
+            Send(session, kind, payload, sequence);
             return;
         }
 
         if (!_backlogs.TryGetValue(session, out var backlog))
             _backlogs.Add(session, backlog = new DeltaBacklog { ProgressMs = time.NowMs() });
-        backlog.Messages.Enqueue((kind, payload.ToArray()));
+        backlog.Messages.Enqueue((kind, payload.ToArray(), sequence));
         backlog.Bytes += payload.Length;
         _backlogBytes += payload.Length;
         if (_backlogBytes > BacklogBytesMax)
@@ -107,7 +107,7 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
                 && backlog.Messages.TryDequeue(out var message)
             )
             {
-                session.Send(message.Kind, message.Payload);
+                session.Send(message.Kind, message.Payload, message.Sequence);
                 budget -= message.Payload.Length;
                 backlog.Bytes -= message.Payload.Length;
                 _backlogBytes -= message.Payload.Length;

@@ -20,6 +20,12 @@ internal sealed class TransactorOutput(SessionTable sessions, SessionSender send
             sender.SendOrDefer(found, kind, payload);
     }
 
+    public void SendEvent(ulong session, EventTiming timing, ReadOnlySpan<byte> payload)
+    {
+        if (sessions.Find(session) is { } found)
+            sender.SendOrDefer(found, Kind.Event, payload, timing.Pack());
+    }
+
     public void ObservationReported(ulong session, int? hitAfterMs, bool? wasVisible)
     {
         if (sessions.Find(session) is { } found)

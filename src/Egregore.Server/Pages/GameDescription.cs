@@ -61,6 +61,10 @@ internal sealed record GameDescription(
     /// <summary>Whether the game has no motion.</summary>
     public bool Still { get; init; }
 
+    /// <summary>Whether players are drawn as the rows that they control.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool PlayersAreRows { get; init; }
+
     /// <summary>See <see cref="Game.SmoothDelayMs"/>.</summary>
     public int SmoothDelayMs { get; init; }
 
@@ -107,6 +111,7 @@ internal sealed record GameDescription(
             Runtime = RuntimeNeed.Of(game, world),
             Kernels = world.ClientKernels.Count == 0 ? null : world.ClientKernels.Keys.ToArray(),
             Still = motion is Still,
+            PlayersAreRows = motion.FollowsRows,
             SmoothDelayMs = game.SmoothDelayMs,
             RoomOptions = game.OptionsRecord is { } options ? Fields(types.OfRecord(options.Type)) : null,
             RoomListing = game.ListingRecord is { } listing ? Fields(types.OfRecord(listing.Type)) : null,
@@ -123,7 +128,10 @@ internal sealed record GameDescription(
                 string.Join(',', row.Key.Select(key => key.SchemaName)),
                 Fields(row),
                 table.SmoothFields
-            );
+            )
+            {
+                IsOnTimeline = table.IsOnTimeline,
+            };
         }
 
         CallDescription DescribeReducer(ReducerDefinition reducer) =>
@@ -256,7 +264,12 @@ internal sealed record TableDescription(
     string Key,
     ImmutableArray<FieldDescription> Fields,
     IReadOnlyList<string> Smooth
-);
+)
+{
+    /// <inheritdoc cref="TableDefinition.IsOnTimeline"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsOnTimeline { get; init; }
+}
 
 /// <summary>An event that reducers emit.</summary>
 internal sealed record EventDescription(string Name, ImmutableArray<FieldDescription> Fields);

@@ -34,7 +34,13 @@ public sealed class ClientCache
         _options = options ?? new ClientCacheOptions();
         _self = self;
         Simulation = new Simulation(new Database(definition)) { IsPrediction = true, StepFailed = OnStepFailed };
-        _deltas = new DeltaReader(Db, _options.RowsMax) { Skipped = OnRowSkipped };
+        _deltas = new DeltaReader(Db, _options.RowsMax)
+        {
+            Skipped = OnRowSkipped,
+            OwnRowArrived = (table, row) => _watches![table.Definition.Ordinal].MarkOwn(row),
+            LastVersionArrived = (table, row, wasHeld) =>
+                _watches![table.Definition.Ordinal].AddLastVersion(row, wasHeld),
+        };
         Predictor = new Predictor(this, _pending);
         _watches = new TableWatch[Db.Tables.Length];
         foreach (var table in Db.Tables)
@@ -64,13 +70,15 @@ public sealed class ClientCache
     /// <summary>The server's last transaction in the cache; 0 until a connection's first rows have arrived.</summary>
     public ulong Transaction { get; private set; }
 
-    /// <summary>
-    /// While watchers are called with a batch from the server: the server time of its smoothed fields, in milliseconds.
-    /// Otherwise 0, as for predictions and for the first rows of a connection. In a rollback room, it is the time of
-    /// the newest tick, negated if the changes correct that tick instead of following it.
-    /// So it is for a predicted controlled row, with <see cref="Predictor.ShownMs"/> as that time.
-    /// </summary>
-    public long SmoothTimeMs { get; internal set; }
+    /// <summary>While a watcher is called: when its change is to be drawn.</summary>
+    public ChangeTiming Timing { get; internal set; }
+
+    /// <summary>Called for each table with smoothed fields in a delta, with the delta's server time.</summary>
+    public Action<TableDefinition, long>? MotionArrived
+    {
+        get => _deltas.MotionArrived;
+        set => _deltas.MotionArrived = value;
+    }
 
     /// <summary>The number of this connection's last reliable delta; 0 until the server starts to count them.</summary>
     public uint Delta => _awaitsReset ? 0 : _deltas.Delta;
@@ -128,15 +136,15 @@ public sealed class ClientCache
     }
 
     /// <summary>Notifies the watchers of the changes since the last call.</summary>
-    /// <param name="smoothTimeMs">See <see cref="SmoothTimeMs"/>.</param>
+    /// <param name="timing">When they are to be drawn.</param>
     /// <param name="isCorrection">Whether the server has caused them, so that predicted rows were wrong.</param>
-    public void RaiseChanges(long smoothTimeMs = 0, bool isCorrection = false)
+    public void RaiseChanges(ChangeTiming timing = default, bool isCorrection = false)
     {
         var corrected = isCorrection && Predictor.HasRows ? Predictor : null;
         foreach (var watch in _watches)
-            watch.Collect(smoothTimeMs, corrected);
+            watch.Collect(timing, corrected);
         // A watcher may start a call, whose prediction raises the rest of these changes.
-        var outerTimeMs = SmoothTimeMs;
+        var outerTiming = Timing;
         try
         {
             foreach (var watch in _watches)
@@ -147,7 +155,7 @@ public sealed class ClientCache
         }
         finally
         {
-            SmoothTimeMs = outerTimeMs;
+            Timing = outerTiming;
         }
     }
 
@@ -493,8 +501,8 @@ public sealed class ClientCache
             done = _pending.FindAll(action => action.Transaction != 0 && action.Transaction <= Transaction);
             _pending.RemoveAll(done.Contains);
         }
-        Predictor.Redo(header.SmoothTimeMs);
-        RaiseChanges(header.SmoothTimeMs, isCorrection: true);
+        Predictor.Redo(header.TimeMs);
+        RaiseChanges(header.TimeMs == 0 ? default : new(ChangeKind.Delayed, header.TimeMs), isCorrection: true);
         done?.ForEach(action => RaiseSettled(action.Result!));
         if (header.Ack != 0)
         {

@@ -137,7 +137,7 @@ public sealed class Predictor
             RestartLinked(seat);
         }
 
-        _cache.RaiseChanges(-ShownMs);
+        _cache.RaiseChanges(new(ChangeKind.Corrected, ShownMs));
     }
 
     /// <summary>Predicts everything again, because a seat has come or gone.</summary>
@@ -145,7 +145,7 @@ public sealed class Predictor
     {
         Undo();
         Redo();
-        _cache.RaiseChanges(-ShownMs);
+        _cache.RaiseChanges(new(ChangeKind.Corrected, ShownMs));
     }
 
     /// <summary>Continues a seat from the server's version, and replays its later inputs and calls.</summary>

@@ -50,6 +50,12 @@ public readonly struct EmittedEvent
     /// <summary>Whether they then wait for its tick's confirmation.</summary>
     internal bool IsHeldBack { get; init; }
 
+    /// <summary>Whether clients play it with their interpolated rows.</summary>
+    internal bool IsInterpolated { get; init; }
+
+    /// <summary>The session whose client plays it at once, since that has caused it; 0 if there is none.</summary>
+    internal ulong Author { get; init; }
+
     /// <summary>Null unless it goes to a single player.</summary>
     internal PeerId? Recipient => _audience.Radius == EventAudience.OnePlayer ? _audience.Player : null;
 

@@ -11,8 +11,8 @@ public sealed partial class ReducerContext
 
     /// <summary>
     /// Lag compensation: a row as the sender's screen showed it at the moment of the call. Test hits against it. Its
-    /// <c>[Smooth]</c> fields are rewound by the delay that the sender's client reports plus the game's
-    /// <c>SmoothDelayMs</c>, but by no more than the motion's <c>RewindMs</c>.
+    /// <c>[Smooth]</c> fields are rewound by the latency and the interpolation delay that the sender's client
+    /// reports, but by no more than the motion's <c>RewindMs</c>.
     /// </summary>
     /// <param name="row">A current row of a table with <c>[Smooth]</c> fields.</param>
     /// <returns>

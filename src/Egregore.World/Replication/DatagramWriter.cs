@@ -14,21 +14,21 @@ internal sealed class DatagramWriter
     private readonly PartWriter _rows = new();
     private readonly PartWriter _sections = new();
     private readonly PartWriter _message = new();
-    private bool _isSmooth;
+    private bool _isTimed;
 
     /// <summary>Adds a view's clock and its chosen rows, and sends each datagram that is full.</summary>
     public void Add(View view, ReadOnlySpan<byte> records, long nowMs)
     {
         var (lane, count, handle) = (view.Viewer.Lane!, 0, 0);
         if (_sections.Length > RecordBytesMax)
-            Send(view.Viewer, view.Feed.Publisher.SmoothTimeMs, nowMs);
+            Send(view.Viewer, view.Feed.Publisher.Timeline.TimeMs, nowMs);
         foreach (var (next, bytes, baseline) in view.Chosen)
         {
             if (_sections.Length + _rows.Length + records[bytes].Length > RecordBytesMax)
             {
                 if (count > 0)
                     EndSection(view, count);
-                Send(view.Viewer, view.Feed.Publisher.SmoothTimeMs, nowMs);
+                Send(view.Viewer, view.Feed.Publisher.Timeline.TimeMs, nowMs);
                 count = 0;
                 handle = 0;
             }
@@ -44,28 +44,28 @@ internal sealed class DatagramWriter
     }
 
     /// <summary>Sends what has been added, if anything.</summary>
-    public void Send(Viewer viewer, long smoothTimeMs, long nowMs)
+    public void Send(Viewer viewer, long timeMs, long nowMs)
     {
         if (_sections.Length == 0)
             return;
         _message.Varint(viewer.Lane!.AckedDelta);
-        _message.Varint(_isSmooth ? (ulong)smoothTimeMs : 0);
+        _message.Varint(_isTimed ? (ulong)timeMs : 0);
         _message.Raw(_sections.Written.Span);
         var bytes = viewer.Lane.Send(_message.Written.Span, nowMs);
         viewer.Budget?.Changes.Charge(bytes);
         _message.Clear();
         _sections.Clear();
-        _isSmooth = false;
+        _isTimed = false;
     }
 
     private void EndSection(View view, int count)
     {
-        _sections.Varint((ulong)((view.Feed.Definition.Ordinal << 3) | (int)SectionParts.Clock));
+        new SectionHead(view.Feed.Definition.Ordinal, SectionParts.Clock).Write(_sections);
         _sections.Varint((ulong)view.Feed.ClockMs);
         _sections.Varint((ulong)count);
         _sections.Raw(_rows.Written.Span);
         _rows.Clear();
-        _isSmooth |= view.Feed.Definition.SmoothFields.Count > 0;
+        _isTimed |= view.Feed.IsTimed;
         view.Viewer.Lane!.AddClock(view);
     }
 }

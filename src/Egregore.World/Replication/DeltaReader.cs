@@ -8,8 +8,8 @@ namespace Egregore.World.Replication;
 /// <param name="IsReset">Whether it is the first of its connection, and replaces all rows.</param>
 /// <param name="Ack">A number that the client sends back as <see cref="Kind.DeltaAck"/>; 0 for none.</param>
 /// <param name="Transaction">The client now has the effects of its own calls up to this transaction.</param>
-/// <param name="SmoothTimeMs">The server time of its smoothed fields; 0 if they apply at once.</param>
-internal readonly record struct DeltaHeader(bool IsReset, uint Ack, ulong Transaction, long SmoothTimeMs)
+/// <param name="TimeMs">The server time of its changes; 0 if they show at once.</param>
+internal readonly record struct DeltaHeader(bool IsReset, uint Ack, ulong Transaction, long TimeMs)
 {
     private const int ResetFlag = 1;
     private const int CountFlag = 2;
@@ -39,7 +39,7 @@ internal readonly record struct DeltaHeader(bool IsReset, uint Ack, ulong Transa
             Datagram = number,
             Transaction = transaction,
             AckedDelta = (uint)reader.Varint(),
-            SmoothTimeMs = (long)reader.Varint(),
+            TimeMs = (long)reader.Varint(),
         };
 
     public void Write(PartWriter writer)
@@ -47,7 +47,7 @@ internal readonly record struct DeltaHeader(bool IsReset, uint Ack, ulong Transa
         writer.Byte((IsReset ? ResetFlag : 0) | (StartsCount ? CountFlag : 0));
         writer.Varint(Ack);
         writer.Varint(Transaction);
-        writer.Varint((ulong)SmoothTimeMs);
+        writer.Varint((ulong)TimeMs);
     }
 }
 
@@ -58,6 +58,14 @@ internal readonly record struct DeltaHeader(bool IsReset, uint Ack, ulong Transa
 /// </remarks>
 internal sealed class DeltaReader(Database db, int rowsMax)
 {
+    /// <summary>Before a last version: the client never got the row.</summary>
+    public const int BriefRow = 1;
+
+    /// <summary>Before a last version: the row's handle is this much lower.</summary>
+    public const int FirstHeldRow = 2;
+
+    private readonly HashSet<int> _ownRows = [];
+    private readonly List<(int Name, Held Row)> _lastVersions = [];
     private readonly Dictionary<int, Section> _sections = [];
     private readonly List<Held> _changed = [];
     private readonly PartWriter _forwarded = new();
@@ -74,6 +82,15 @@ internal sealed class DeltaReader(Database db, int rowsMax)
 
     /// <summary>Gets the table of a row whose code has failed on its rounded values.</summary>
     public Action<Table>? Skipped { get; set; }
+
+    /// <summary>Gets each row that the player's own call has written or deleted.</summary>
+    public Action<Table, object>? OwnRowArrived { get; init; }
+
+    /// <summary>Gets the last version of a deleted row, and whether an earlier delta had that row.</summary>
+    public Action<Table, object, bool>? LastVersionArrived { get; init; }
+
+    /// <inheritdoc cref="Client.ClientCache.MotionArrived"/>
+    public Action<TableDefinition, long>? MotionArrived { get; set; }
 
     /// <summary>Applies a delta's sections as one transaction.</summary>
     /// <param name="reader">It stands after the header.</param>
@@ -155,8 +172,8 @@ internal sealed class DeltaReader(Database db, int rowsMax)
 
     private bool TryApplySection(ref PartReader reader, in DeltaHeader header, bool skipsSimulated)
     {
-        var head = reader.Count();
-        var (number, parts) = (head >> 3, (SectionParts)head & SectionParts.All);
+        var head = SectionHead.Read(ref reader);
+        var (number, parts) = head;
         // A newer server may have tables that this client lacks.
         if (parts.HasFlag(SectionParts.Layout) && db.FindLocal(reader.Text()) is var found)
         {
@@ -177,6 +194,12 @@ internal sealed class DeltaReader(Database db, int rowsMax)
             table?.Known = table.Definition.IsSimulated ? CellRange.All : cells;
         }
 
+        _ownRows.Clear();
+        _lastVersions.Clear();
+        if (parts.HasFlag(SectionParts.Timeline) && !TryReadTimeline(ref reader, section, clockMs))
+            return false;
+        if (header.TimeMs != 0 && table is { Definition.SmoothFields.Count: > 0 })
+            MotionArrived?.Invoke(table.Definition, header.TimeMs);
         var removals = header.Datagram == 0 ? reader : new PartReader([0]);
         var isValid =
             header.Datagram == 0
@@ -191,16 +214,47 @@ internal sealed class DeltaReader(Database db, int rowsMax)
             row.IsChanged = false;
         }
 
+        foreach (var (name, last) in _lastVersions)
+        {
+            if (isValid && table is { Unpack: null } && (isValid = TryDecode(section, last)) && last.Row is { } row)
+                LastVersionArrived?.Invoke(table, row, name != BriefRow);
+        }
+
         return isValid;
     }
 
-    /// <summary>Writes a reliable section with whole rows, so that its reader needs no baselines.</summary>
-    private void Forward(int head, Section section, PartReader removals)
+    private bool TryReadTimeline(ref PartReader reader, Section section, long clockMs)
     {
-        _forwarded.Varint((ulong)((head | (int)SectionParts.Clock) & ~(int)SectionParts.Cells));
-        if ((head & (int)SectionParts.Layout) != 0)
+        for (var left = reader.Count(); left > 0 && !reader.Failed; left--)
+            _ownRows.Add(reader.Count());
+        for (int name; (name = reader.Count()) > 0; )
+        {
+            var last = new Held(name - FirstHeldRow, new int[section.Layout.Lanes.Length]) { ClockMs = clockMs };
+            if (section.Rows.TryGetValue(last.Handle, out var held))
+            {
+                held.CopyTo(last.Values, section.Layout, clockMs);
+                last.Tail = held.Tail;
+            }
+
+            // Each copy is decoded, so a few bytes must not stand for a large row again and again.
+            var isValid = name == BriefRow ? TryGrow(section.Layout.FixedBytes) : held?.TryEnd() == true;
+            if (!isValid || !TryReadRecord(ref reader, section.Layout, last))
+                return false;
+            _lastVersions.Add((name, last));
+        }
+
+        return true;
+    }
+
+    /// <summary>Writes a reliable section with whole rows, so that its reader needs no baselines.</summary>
+    private void Forward(SectionHead head, Section section, PartReader removals)
+    {
+        (head with { Parts = (head.Parts | SectionParts.Clock) & ~SectionParts.Cells }).Write(_forwarded);
+        if (head.Parts.HasFlag(SectionParts.Layout))
             section.WriteLayout(_forwarded);
         _forwarded.Varint((ulong)section.ClockMs);
+        if (head.Parts.HasFlag(SectionParts.Timeline))
+            ForwardTimeline(section);
         var left = removals.Varint();
         for (_forwarded.Varint(left); left > 0 && !removals.Failed; left--)
             _forwarded.Varint(removals.Varint());
@@ -208,14 +262,32 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         var handle = 0;
         foreach (var row in _changed)
         {
-            var newest = row.Newest;
             _forwarded.Signed(row.Handle - handle);
-            _forwarded.Raw(MemoryMarshal.AsBytes<int>(section.ValuesOf(newest)));
-            _forwarded.Varint((ulong)newest.Tail.Length);
-            if (newest.Tail.Length > 0)
-                _forwarded.Raw(newest.Tail);
+            ForwardRow(section, row.Newest);
             handle = row.Handle;
         }
+    }
+
+    private void ForwardTimeline(Section section)
+    {
+        _forwarded.Varint((ulong)_ownRows.Count);
+        foreach (var mark in _ownRows)
+            _forwarded.Varint((ulong)mark);
+        foreach (var (name, last) in _lastVersions)
+        {
+            _forwarded.Varint((ulong)name);
+            ForwardRow(section, last);
+        }
+
+        _forwarded.Varint(0);
+    }
+
+    private void ForwardRow(Section section, Version version)
+    {
+        _forwarded.Raw(MemoryMarshal.AsBytes<int>(section.ValuesOf(version)));
+        _forwarded.Varint((ulong)version.Tail.Length);
+        if (version.Tail.Length > 0)
+            _forwarded.Raw(version.Tail);
     }
 
     private bool TryReadChanges(ref PartReader reader, Section section, Table? table, long clockMs)
@@ -227,8 +299,11 @@ internal sealed class DeltaReader(Database db, int rowsMax)
                 return false;
             section.Moving.Remove(gone);
             gone.IsChanged = false;
-            if (gone.Row is not null)
-                table?.Drop(gone.Row);
+            if (gone.Row is null || table is null)
+                continue;
+            table.Drop(gone.Row);
+            if (_ownRows.Contains((2 * handle) + 1))
+                OwnRowArrived?.Invoke(table, gone.Row);
         }
 
         for (int left = reader.Count(), handle = 0; left > 0 && !reader.Failed; left--)
@@ -328,10 +403,13 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         row.IsChanged = true;
     }
 
-    private static void Put(Table table, Held row)
+    private void Put(Table table, Held row)
     {
-        if (row.Row is not null)
-            table.Put(row.Row);
+        if (row.Row is null)
+            return;
+        table.Put(row.Row);
+        if (_ownRows.Count > 0 && _ownRows.Contains(2 * row.Handle))
+            OwnRowArrived?.Invoke(table, row.Row);
     }
 
     /// <summary>False if the row is malformed. A row on which its own code fails keeps its last version.</summary>
@@ -467,7 +545,11 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         public List<Version>? Updates;
         public object? Row;
         public bool IsChanged;
+        private bool _hasEnded;
 
         public Version Newest => Updates is [.., var last] ? last : this;
+
+        /// <summary>Returns false if it has had a last version already.</summary>
+        public bool TryEnd() => !_hasEnded && (_hasEnded = true);
     }
 }

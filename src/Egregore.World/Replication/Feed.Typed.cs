@@ -30,6 +30,7 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
 
     // The changed rows whose place or audience may be different now.
     private readonly List<(TKey Key, TRow? Row)> _displaced = [];
+    private readonly Dictionary<TKey, TRow> _lastVersions = [];
     private readonly HashSet<Audience> _toEvaluate = [];
 
     // By ordinal: the tables that the rule has ever read.
@@ -46,6 +47,14 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
         var key = _type.Key((TRow)(change.After ?? change.Before)!);
         ref var known = ref CollectionsMarshal.GetValueRefOrAddDefault(_changes, key, out var exists);
         known = (exists ? known.Before : (TRow?)change.Before, (TRow?)change.After);
+    }
+
+    // Under fog of war, a seat may have moved its row out of sight since the last flush.
+    public override void RecordLastVersion(object row)
+    {
+        var isFogged = _type.IsFogged && table.SeatOf(row) is not null;
+        if (Views.Count > 0 && IsTimed && !isFogged)
+            _lastVersions[_type.Key((TRow)row)] = (TRow)row;
     }
 
     public override void Encode(bool[] changedTables, long smoothTimeMs, long nowMs)
@@ -90,7 +99,12 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
     public override void Distribute()
     {
         foreach (var (key, row) in _displaced)
+        {
+            if (row is null && _lastVersions.TryGetValue(key, out var last))
+                ShowLastVersion(last);
             Assign(key, row);
+        }
+
         foreach (var channel in Loading)
         {
             if (channel.Views.Count == 0 || _toEvaluate.Contains(channel.Audience))
@@ -106,6 +120,7 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
         Loading.ForEach(static channel => channel.IsLoading = false);
         Loading.Clear();
         _displaced.Clear();
+        _lastVersions.Clear();
         _toEvaluate.Clear();
     }
 
@@ -231,6 +246,38 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
             Show(target, row!, target.Channels.GetValueOrDefault(place), evaluation: 0);
     }
 
+    /// <summary>Lets the viewers who may see a deleted row where it ended draw it up to there.</summary>
+    private void ShowLastVersion(TRow row)
+    {
+        RowVersion? version = null;
+        if (_type.Rule is not null)
+        {
+            foreach (var audience in Audiences.Values)
+                ShowLastVersion(row, audience, ref version);
+        }
+        else if (FindAudience(new Observer(_type.OwnerOf?.Invoke(row) ?? default, 0)) is { } audience)
+        {
+            ShowLastVersion(row, audience, ref version);
+        }
+    }
+
+    private void ShowLastVersion(TRow row, Audience audience, ref RowVersion? version)
+    {
+        if (!audience.Channels.TryGetValue(PlaceOf(row), out var channel) || channel.IsLoading)
+            return;
+        var member = Find(row) is { } entry ? audience.Members.GetValueOrDefault(entry) : null;
+        // The rule reads the tables as they are now, so it must not reveal a row by what has changed since its end.
+        var isRuleStale = member is null && _toEvaluate.Contains(audience);
+        var isNews = member is null || _type.SmoothFields.Count > 0;
+        if (!isNews || isRuleStale || !Sees(audience, row))
+            return;
+        version ??= Encode(row, last: null, NewMotion(), stepMs: 0);
+        foreach (var view in channel.Views)
+            view.AddLastVersion(member, version);
+    }
+
+    private double[] NewMotion() => Encoder.Layout.SmoothCount == 0 ? [] : new double[2 * Encoder.Layout.SmoothCount];
+
     /// <summary>The channel in which an audience sees a row; null if it does not.</summary>
     private Channel? ChannelFor(Audience audience, TRow row, Place place)
     {
@@ -270,7 +317,7 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
         var key = _type.Key(row);
         if (!_entries.TryGetValue(key, out var entry) && channel is not null)
         {
-            var motion = Encoder.Layout.SmoothCount == 0 ? [] : new double[2 * Encoder.Layout.SmoothCount];
+            var motion = NewMotion();
             _entries.Add(key, entry = new Entry(row, Encode(row, null, motion, 0), motion));
         }
 

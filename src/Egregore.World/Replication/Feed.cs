@@ -31,6 +31,9 @@ internal abstract class Feed(Publisher publisher, Table table)
 
     public TableDefinition Definition => table.Definition;
 
+    /// <summary>Whether its clients need the time of a change.</summary>
+    public bool IsTimed => Definition.SmoothFields.Count > 0 || (Definition.IsOnTimeline && publisher.HasMotion);
+
     public RowEncoder Encoder => field ??= new RowEncoder(Definition);
 
     /// <summary>Advances with each step of the table's smoothed fields, in milliseconds.</summary>
@@ -45,6 +48,9 @@ internal abstract class Feed(Publisher publisher, Table table)
 
     /// <summary>Adds a durable change to the next flush.</summary>
     public abstract void Record(in RowChange change);
+
+    /// <summary>Adds to the next flush how a deleted row was last committed.</summary>
+    public abstract void RecordLastVersion(object row);
 
     /// <summary>The first phase of a flush: encodes the changed rows.</summary>
     /// <param name="changedTables">By ordinal, the tables that have changed.</param>
@@ -61,12 +67,9 @@ internal abstract class Feed(Publisher publisher, Table table)
     /// <summary>Whether a change affects only private fields.</summary>
     public abstract bool Conceals(in RowChange change);
 
-    /// <summary>Makes a row go into a view's next delta, if it is waiting.</summary>
-    public void Hurry(View view, object row)
-    {
-        if (Find(row) is { } entry && view.Audience?.Members.GetValueOrDefault(entry) is { } member)
-            view.Hurry(member);
-    }
+    /// <summary>The row with this row's key in a view's audience; null if that has none.</summary>
+    public Member? FindMember(View view, object row) =>
+        Find(row) is { } entry ? view.Audience?.Members.GetValueOrDefault(entry) : null;
 
     /// <summary>The views that cover the row with this row's key.</summary>
     public IEnumerable<(View View, Member Member)> HoldersOf(object row)

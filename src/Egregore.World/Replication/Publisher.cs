@@ -56,6 +56,7 @@ internal sealed class Publisher : ITableVisitor<Feed>
         }
 
         Reliable = new ReliableTransactions(_feeds);
+        Timeline = new TimelineNotes(_feeds);
     }
 
     Feed ITableVisitor<Feed>.Visit<TRow, TKey>(Table<TRow, TKey> table) => new Feed<TRow, TKey>(this, table);
@@ -64,11 +65,13 @@ internal sealed class Publisher : ITableVisitor<Feed>
 
     public ReliableTransactions Reliable { get; }
 
+    public TimelineNotes Timeline { get; }
+
     /// <summary>The connected viewers.</summary>
     public List<Viewer> Viewers { get; } = [];
 
-    /// <summary>The server time of the last change of a smoothed field.</summary>
-    public long SmoothTimeMs { get; set; }
+    /// <summary>Whether players move, and so may be drawn in the past.</summary>
+    public bool HasMotion => !_db.Definition.IsStill;
 
     /// <summary>The position around which a player is sent rows with cells; null while it has none.</summary>
     public Func<PeerId, Position?> ViewpointOf { get; set; } = static _ => null;
@@ -157,12 +160,15 @@ internal sealed class Publisher : ITableVisitor<Feed>
     public void Flush(ulong transaction, List<RowChange> inFlight, long nowMs)
     {
         (FlushCount, _inFlight, HasBacklog) = (FlushCount + 1, inFlight, false);
-        Reliable.FindHolders(transaction);
         foreach (var feed in _feeds)
-            feed?.Encode(_changedTables, SmoothTimeMs, nowMs);
+            feed?.Encode(_changedTables, Timeline.MovedMs, nowMs);
         Array.Clear(_changedTables);
         foreach (var viewer in Viewers)
+        {
             MoveViews(viewer, transaction, nowMs);
+            MarkOwnDeletions(viewer, transaction);
+        }
+
         foreach (var feed in _feeds)
             feed?.Distribute();
         Reliable.Hurry(transaction);
@@ -197,6 +203,37 @@ internal sealed class Publisher : ITableVisitor<Feed>
             return;
         viewer.ShownSeats = seats;
         viewer.Views?.ForEach(static view => view.Feed.OnSeatsChanged(view));
+    }
+
+    private static void MarkOwnDeletions(Viewer viewer, ulong transaction)
+    {
+        foreach (var (number, change) in viewer.Written)
+        {
+            if (number <= transaction && change.After is null && FindHolder(viewer, change) is var (view, member))
+                view.OnOwnDeletion(member);
+        }
+    }
+
+    private static void HurryOwnRows(Viewer viewer, ulong transaction)
+    {
+        for (; viewer.Written.TryPeek(out var own) && own.Transaction <= transaction; viewer.Written.Dequeue())
+        {
+            if (own.Change.After is not null && FindHolder(viewer, own.Change) is var (view, member))
+                view.HurryOwn(member);
+        }
+    }
+
+    private static (View View, Member Member)? FindHolder(Viewer viewer, in RowChange change)
+    {
+        foreach (var view in CollectionsMarshal.AsSpan(viewer.Views))
+        {
+            if (view.Feed.Definition != change.Table.Definition)
+                continue;
+            if (view.Feed.FindMember(view, (change.After ?? change.Before)!) is { } member)
+                return (view, member);
+        }
+
+        return null;
     }
 
     private void OpenViews(Viewer viewer)
@@ -250,15 +287,7 @@ internal sealed class Publisher : ITableVisitor<Feed>
         var loadedBytes = viewer.LoadedBytes;
         viewer.Budget?.Loads.Charge((int)Math.Min(loadedBytes, int.MaxValue));
         viewer.LoadedBytes = 0;
-        for (; viewer.Written.TryPeek(out var own) && own.Transaction <= transaction; viewer.Written.Dequeue())
-        {
-            foreach (var view in viewer.DueViews)
-            {
-                if (view.Feed.Definition == own.Change.Table.Definition)
-                    view.Feed.Hurry(view, own.Change.After!);
-            }
-        }
-
+        HurryOwnRows(viewer, transaction);
         if (viewer is { DueViews.Count: 0, Events.Count: 0, IsAnswered: false, IsReset: false })
             return;
         HasBacklog |= viewer.IsPaused;
@@ -276,7 +305,7 @@ internal sealed class Publisher : ITableVisitor<Feed>
         if (room > 0 || isAwaited || viewer.IsReset || viewer.EventBytes > EventBytesMax)
             SendDelta(viewer, transaction, room, loadedBytes, nowMs);
         else if (viewer.Window?.Probe(nowMs) is > 0 and var ack)
-            SendMessage(viewer, new DeltaHeader(IsReset: false, ack, viewer.SentTransaction, SmoothTimeMs: 0));
+            SendMessage(viewer, new DeltaHeader(IsReset: false, ack, viewer.SentTransaction, TimeMs: 0));
         HasBacklog |= room <= 0 || viewer.DueViews.Count > 0;
     }
 
@@ -287,6 +316,7 @@ internal sealed class Publisher : ITableVisitor<Feed>
         {
             if (!view.TakesDatagrams)
                 continue;
+            StopDeletedRows(view);
             var holds = HoldsDistant(view);
             foreach (var (_, pending) in view.Pending)
             {
@@ -305,7 +335,21 @@ internal sealed class Publisher : ITableVisitor<Feed>
                 Datagrams.Add(view, _records.Written.Span, nowMs);
         }
 
-        Datagrams.Send(viewer, SmoothTimeMs, nowMs);
+        Datagrams.Send(viewer, Timeline.TimeMs, nowMs);
+    }
+
+    /// <summary>If a row's removal is delayed by a lost packet, dead reckoning must not carry it through a wall.</summary>
+    private void StopDeletedRows(View view)
+    {
+        foreach (var (version, baseline, isMoving) in view.LastVersions)
+        {
+            if (!isMoving)
+                continue;
+            var start = _records.Length;
+            view.Feed.Encoder.WriteRecord(baseline!.Acked.Version, version, view.Feed.ClockMs, _records);
+            if (SizeOf(start.._records.Length) <= DatagramWriter.RecordBytesMax)
+                view.Chosen.Add((baseline.Member.Handle, start.._records.Length, baseline));
+        }
     }
 
     private void SendDelta(Viewer viewer, ulong transaction, long room, long loadedBytes, long nowMs)
@@ -325,9 +369,9 @@ internal sealed class Publisher : ITableVisitor<Feed>
         }
 
         ChooseRanked(viewer, Math.Max(room - viewer.EventBytes, RankedBytesMin));
-        var isSmooth = false;
+        var isTimed = false;
         foreach (var view in viewer.DueViews)
-            isSmooth |= WriteSection(view) && view.Feed.Definition.SmoothFields.Count > 0;
+            isTimed |= WriteSection(view, room) && view.Feed.IsTimed;
         viewer.DueViews.RemoveAll(static view => !(view.IsDue = view.Pending.Count > 0 || view.IsClockDue));
         if (_sections.Length == 0 && viewer is { Events.Count: 0, IsAnswered: false, IsReset: false })
             return;
@@ -335,9 +379,9 @@ internal sealed class Publisher : ITableVisitor<Feed>
         viewer.Budget?.Changes.Charge(viewer.IsReset ? 0 : (int)Math.Clamp(bytes - loadedBytes, 0, int.MaxValue));
         var ack = viewer.Window?.Add(bytes, nowMs) ?? 0;
         if (_sections.Length > 0 || ack != 0 || viewer.IsAnswered || viewer.IsReset)
-            SendMessage(viewer, new(viewer.IsReset, ack, transaction, isSmooth && !viewer.IsReset ? SmoothTimeMs : 0));
-        foreach (var message in viewer.Events)
-            Output.Send(viewer.Session, Kind.Event, message);
+            SendMessage(viewer, new(viewer.IsReset, ack, transaction, isTimed && !viewer.IsReset ? Timeline.TimeMs : 0));
+        foreach (var (message, timing) in viewer.Events)
+            Output.SendEvent(viewer.Session, timing, message);
         viewer.Events.Clear();
         viewer.IsReset = false;
         viewer.IsAnswered = false;
@@ -411,14 +455,19 @@ internal sealed class Publisher : ITableVisitor<Feed>
     private static int SizeOf(Range record) => record.End.Value - record.Start.Value + 2;
 
     /// <summary>Returns false if the view has nothing to say in this delta.</summary>
-    private bool WriteSection(View view)
+    private bool WriteSection(View view, long room)
     {
         var feed = view.Feed;
+        // The budget goes to the living rows first.
+        if (_sections.Length >= room)
+            view.LastVersions.Clear();
+        if (view.OwnRows.Count + view.LastVersions.Count > 0)
+            view.Unsent |= SectionParts.Timeline;
         var parts = view.Unsent | (view.ClockMs == feed.ClockMs ? 0 : SectionParts.Clock);
         var hasNews = (view.Unsent & ~SectionParts.Layout) != 0 || view is { IsClockDue: true, TakesDatagrams: false };
         if (!hasNews && view.Removed.Count + view.Chosen.Count == 0)
             return false;
-        _sections.Varint((ulong)((feed.Definition.Ordinal << 3) | (int)parts));
+        new SectionHead(feed.Definition.Ordinal, parts).Write(_sections);
         if (parts.HasFlag(SectionParts.Layout))
         {
             _sections.Text(feed.Definition.Name);
@@ -438,6 +487,8 @@ internal sealed class Publisher : ITableVisitor<Feed>
             }
         }
 
+        if (parts.HasFlag(SectionParts.Timeline))
+            WriteTimeline(view, room);
         _sections.Varint((ulong)view.Removed.Count);
         for (var i = 0; i < view.Removed.Count; i++)
             _sections.Signed(view.Removed[i] - (i == 0 ? 0 : view.Removed[i - 1]));
@@ -454,6 +505,23 @@ internal sealed class Publisher : ITableVisitor<Feed>
         view.Removed.Clear();
         view.EndSection();
         return true;
+    }
+
+    private void WriteTimeline(View view, long room)
+    {
+        _sections.Varint((ulong)view.OwnRows.Count);
+        foreach (var mark in view.OwnRows)
+            _sections.Varint((ulong)mark);
+        for (var i = 0; i < view.LastVersions.Count && _sections.Length < room; i++)
+        {
+            var (version, baseline, _) = view.LastVersions[i];
+            _sections.Varint((ulong)(DeltaReader.FirstHeldRow + baseline?.Member.Handle ?? DeltaReader.BriefRow));
+            view.Feed.Encoder.WriteRecord(baseline?.Reliable, version, view.Feed.ClockMs, _sections);
+        }
+
+        _sections.Varint(0);
+        view.OwnRows.Clear();
+        view.LastVersions.Clear();
     }
 
     private void SendMessage(Viewer viewer, in DeltaHeader header)

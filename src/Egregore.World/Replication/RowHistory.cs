@@ -6,7 +6,6 @@ namespace Egregore.World.Replication;
 internal sealed class RowHistory(Simulation simulation) : IRowHistory, ITableVisitor<RowHistory.ITracks>
 {
     private readonly ITracks?[] _byTable = new ITracks?[simulation.Db.Tables.Length];
-    private readonly int _smoothDelayMs = simulation.Db.Definition.SmoothDelayMs;
     private readonly bool _isNeeded = simulation.Db.Definition.Motion?.RewindMs > 0;
 
     /// <summary>Records a change that is about to be sent.</summary>
@@ -21,15 +20,15 @@ internal sealed class RowHistory(Simulation simulation) : IRowHistory, ITableVis
         DrawnAtMs(player) is { } atMs && _byTable[table.Definition.Ordinal] is { } tracks ? tracks.At(row, atMs) : row;
 
     ITracks ITableVisitor<ITracks>.Visit<TRow, TKey>(Table<TRow, TKey> table) =>
-        new Tracks<TRow, TKey>(new(table.Typed, _smoothDelayMs));
+        new Tracks<TRow, TKey>(table.Typed, simulation.Db.Definition.UsualDelayMs);
 
     /// <summary>The server time of the smoothed fields that a player drew when it made its newest step.</summary>
     private long? DrawnAtMs(PeerId player)
     {
-        if (simulation.Avatars.Rewind?.ViewDelayMsOf(player) is not { } delayMs)
+        if (simulation.Avatars.Rewind?.RowDelayMsOf(player) is not { } delayMs)
             return null;
         var hostTimeMs = simulation.WorldTimeMs + simulation.LagMs;
-        return hostTimeMs - Math.Min(simulation.Avatars.Rules.RewindMs, delayMs + _smoothDelayMs);
+        return hostTimeMs - Math.Min(simulation.Avatars.Rules.RewindMs, delayMs);
     }
 
     internal interface ITracks
@@ -39,13 +38,21 @@ internal sealed class RowHistory(Simulation simulation) : IRowHistory, ITableVis
         object At(object row, long atMs);
     }
 
-    private sealed class Tracks<TRow, TKey>(SmoothTracks<TRow, TKey> tracks) : ITracks
+    private sealed class Tracks<TRow, TKey>(TableDefinition<TRow, TKey> table, int delayMs) : ITracks
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull
     {
-        public void Change(in RowChange change, long atMs) =>
-            tracks.Change((TRow?)change.Before, (TRow?)change.After, atMs);
+        private readonly SmoothTracks<TRow, TKey> _tracks = new(table);
 
-        public object At(object row, long atMs) => tracks.At((TRow)row, atMs);
+        public void Change(in RowChange change, long atMs)
+        {
+            var timing = new ChangeTiming(atMs == 0 ? ChangeKind.Immediate : ChangeKind.Delayed, atMs);
+            if (change.After is TRow after)
+                _tracks.Change((TRow?)change.Before, after, timing, delayMs);
+            else
+                _tracks.Remove(table.Key((TRow)change.Before!));
+        }
+
+        public object At(object row, long atMs) => _tracks.At((TRow)row, atMs);
     }
 }

@@ -155,7 +155,7 @@ internal sealed class RowLayout(byte[] template, Lane[] lanes, int smoothCount)
         };
 }
 
-/// <summary>What a section of a delta has before its rows. The table's number is above these bits.</summary>
+/// <summary>What a section of a delta has before its rows.</summary>
 [Flags]
 internal enum SectionParts
 {
@@ -163,5 +163,21 @@ internal enum SectionParts
     Layout = 1,
     Clock = 2,
     Cells = 4,
-    All = 7,
+
+    /// <summary>Which rows the client's own call has written, and the last versions of deleted rows.</summary>
+    Timeline = 8,
+}
+
+/// <summary>The number with which a section begins.</summary>
+internal readonly record struct SectionHead(int Table, SectionParts Parts)
+{
+    private const int PartBits = 4;
+
+    public static SectionHead Read(ref PartReader reader)
+    {
+        var head = reader.Count();
+        return new(head >> PartBits, (SectionParts)(head & ((1 << PartBits) - 1)));
+    }
+
+    public void Write(PartWriter writer) => writer.Varint((ulong)((Table << PartBits) | (int)Parts));
 }

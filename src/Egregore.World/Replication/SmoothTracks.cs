@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Egregore.Protocol;
 
 namespace Egregore.World;
@@ -8,19 +7,20 @@ namespace Egregore.World;
 /// compensation. Pages do the same in <c>web/src/client/smooth.ts</c>.
 /// </summary>
 /// <param name="table">A table with smoothed fields.</param>
-/// <param name="delayMs">The game's interpolation delay.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table, int delayMs)
+internal sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table)
     where TRow : class, IFlatTable<TRow>
     where TKey : notnull
 {
     /// <summary>How much longer than the delay a row's versions are kept: the largest <c>RewindMs</c>.</summary>
     private const int SlackMs = 1_000;
 
-    /// <summary>A rollback's correction of a row is smoothed over this period.</summary>
+    /// <summary>A correction of a row is smoothed over this period.</summary>
     private const int GlideMs = 100;
 
-    private readonly Dictionary<TKey, (long AtMs, TRow Shown, TRow Corrected)> _errors = [];
+    /// <summary>A row that changes from interpolation to prediction gains a round trip and the delay in this time.</summary>
+    private const int CatchUpMs = 800;
+
+    private readonly Dictionary<TKey, (long EndMs, int LengthMs, TRow Shown, TRow Corrected)> _errors = [];
 
     // Each list is oldest first.
     private readonly Dictionary<TKey, List<(long AtMs, TRow Row)>> _tracks = [];
@@ -30,15 +30,20 @@ public sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table, 
     /// </summary>
     public TRow At(TRow row, double timeMs) => WithError(Interpolate(row, timeMs), timeMs);
 
-    private TRow WithError(TRow row, double timeMs) =>
-        _errors.TryGetValue(table.Key(row), out var error) && timeMs < error.AtMs + GlideMs
-            ? table.Blend!(
-                row,
-                Shift(row, error.Corrected, error.Shown),
-                Math.Min(1, 1 - ((timeMs - error.AtMs) / GlideMs)),
-                row
-            )
-            : row;
+    /// <summary>Forgets a row that is no longer drawn.</summary>
+    public void Remove(TKey key)
+    {
+        _tracks.Remove(key);
+        _errors.Remove(key);
+    }
+
+    private TRow WithError(TRow row, double timeMs)
+    {
+        if (!_errors.TryGetValue(table.Key(row), out var error) || timeMs >= error.EndMs)
+            return row;
+        var fraction = Math.Min(1, (error.EndMs - timeMs) / error.LengthMs);
+        return table.Blend!(row, Shift(row, error.Corrected, error.Shown), fraction, row);
+    }
 
     /// <summary>Adds <c>to - from</c> to the smoothed fields.</summary>
     private TRow Shift(TRow row, TRow from, TRow to) => table.Blend!(from, table.Blend(row, to, 0.5, row), 2, row);
@@ -59,59 +64,71 @@ public sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table, 
         return table.Blend!(from.Row, to.Row, fraction, row);
     }
 
-    /// <summary>Records an insert, an update or a delete.</summary>
-    /// <param name="before">Null for an insert.</param>
-    /// <param name="after">Null for a delete.</param>
-    /// <param name="atMs">The server time of the new values; with 0, they apply at once. See
-    /// <see cref="Client.ClientCache.SmoothTimeMs"/> for a negative one.</param>
-    public void Change(TRow? before, TRow? after, long atMs)
+    /// <summary>Records an insert or an update.</summary>
+    /// <param name="before">The newest version so far; null for an insert.</param>
+    /// <param name="after">The new version.</param>
+    /// <param name="timing">When it has its new values.</param>
+    /// <param name="delayMs">The interpolation delay.</param>
+    public void Change(TRow? before, TRow after, ChangeTiming timing, int delayMs)
     {
-        if (before is null || (after is not null && !table.DiffersSmoothly(before, after)))
-        {
+        if (table.Blend is null || (before is not null && !table.DiffersSmoothly(before, after)))
             return;
-        }
-        var key = table.Key(before);
-        if (after is null || atMs == 0)
-        {
-            _tracks.Remove(key);
-            _errors.Remove(key);
+        var key = table.Key(after);
+        if (timing.Kind == ChangeKind.Immediate || (before is null && !timing.Waits))
+            Remove(key);
+        if (timing.Kind == ChangeKind.Corrected && before is not null)
+            Correct(key, before, after, timing.AtMs);
+        if (timing.Kind is ChangeKind.Immediate or ChangeKind.Corrected)
             return;
-        }
-        if (atMs < 0)
-        {
-            _errors[key] = (-atMs, WithError(before, -atMs), after);
-            if (_tracks.TryGetValue(key, out var mispredicted))
-            {
-                _tracks[key] = mispredicted.ConvertAll(version => (version.AtMs, Shift(version.Row, before, after)));
-            }
-            return;
-        }
         if (!_tracks.TryGetValue(key, out var track))
-        {
             _tracks[key] = track = [];
-        }
-        // The row is predicted from now on, and no longer drawn in the past.
-        if (track.Count > 0 && atMs < track[^1].AtMs)
+        if (before is null || timing.Kind == ChangeKind.Teleported)
+            Jump(track, before, after, timing.AtMs);
+        else
+            Move(track, before, after, timing, delayMs);
+        while (track.Count > 1 && track[1].AtMs < timing.AtMs - delayMs - SlackMs)
+            track.RemoveAt(0);
+    }
+
+    /// <summary>Until then, the row stays where it was. So does a deleted row that had the same key.</summary>
+    private static void Jump(List<(long AtMs, TRow Row)> track, TRow? before, TRow after, long atMs)
+    {
+        if (track is [.., var last])
         {
-            _errors[key] = (atMs, At(before, atMs), before);
+            atMs = Math.Max(atMs, last.AtMs);
+            before = last.Row;
+        }
+
+        if (before is not null)
+            track.Add((atMs, before));
+        track.Add((atMs, after));
+    }
+
+    private void Move(List<(long AtMs, TRow Row)> track, TRow before, TRow after, ChangeTiming timing, int delayMs)
+    {
+        var atMs = timing.AtMs;
+        // The row is predicted from now on, and no longer drawn in the past.
+        if (track.Count > 0 && atMs < track[^1].AtMs && !timing.Waits)
+        {
+            _errors[table.Key(after)] = (atMs + CatchUpMs, CatchUpMs, At(before, atMs), before);
             track.Clear();
         }
 
         // A row that has rested starts to move one delay before its new value.
         if (track.Count == 0 || track[^1].AtMs < atMs - delayMs)
-        {
             track.Add((atMs - delayMs, before));
-        }
         // Clients get only the last of several values with one time.
-        else if (track[^1].AtMs >= atMs && track.Count > 1)
-        {
+        if (track[^1].AtMs >= atMs && track.Count > 1)
             track[^1] = (track[^1].AtMs, after);
-            return;
-        }
-        track.Add((atMs, after));
-        while (track[1].AtMs < atMs - delayMs - SlackMs)
-        {
-            track.RemoveAt(0);
-        }
+        else
+            track.Add((Math.Max(atMs, track[^1].AtMs), after));
+    }
+
+    private void Correct(TKey key, TRow before, TRow after, long atMs)
+    {
+        var endMs = Math.Max(atMs + GlideMs, _errors.GetValueOrDefault(key).EndMs);
+        _errors[key] = (endMs, (int)(endMs - atMs), WithError(before, atMs), after);
+        if (_tracks.TryGetValue(key, out var mispredicted))
+            _tracks[key] = mispredicted.ConvertAll(version => (version.AtMs, Shift(version.Row, before, after)));
     }
 }

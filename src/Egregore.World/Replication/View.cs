@@ -104,6 +104,9 @@ internal sealed class Audience(Observer observer, PeerId[] seats)
 /// </remarks>
 internal sealed class View(Viewer viewer, Feed feed)
 {
+    // Further rows vanish where the client has last had them.
+    private const int LastVersionsMax = 256;
+
     public Viewer Viewer => viewer;
 
     public Feed Feed => feed;
@@ -124,6 +127,14 @@ internal sealed class View(Viewer viewer, Feed feed)
 
     /// <summary>The handles of rows that the client has to drop. They never wait for their priority.</summary>
     public List<int> Removed { get; } = [];
+
+    /// <summary>How deleted rows have ended, for the next delta.</summary>
+    public List<LastVersion> LastVersions { get; } = [];
+
+    /// <summary>
+    /// The rows of the next delta that its player has written: twice the handle, plus 1 for a removal.
+    /// </summary>
+    public List<int> OwnRows { get; } = [];
 
     /// <summary>The records for the delta that is being written.</summary>
     public List<(int Handle, Range Bytes, Baseline? Baseline)> Chosen { get; } = [];
@@ -181,10 +192,9 @@ internal sealed class View(Viewer viewer, Feed feed)
     /// <summary>Makes a row pending if the client may lack its last datagram.</summary>
     public void RepeatIfUnacked(Baseline baseline)
     {
-        if (baseline.Sent <= baseline.Acked.Datagram)
-            return;
-        Protocol.Invariant.Check(Baselines.GetValueOrDefault(baseline.Member.Handle) == baseline);
-        Change(baseline.Member, baseline.Member.Entry.Version);
+        var isHeld = Baselines.GetValueOrDefault(baseline.Member.Handle) == baseline;
+        if (isHeld && baseline.Sent > baseline.Acked.Datagram)
+            Change(baseline.Member, baseline.Member.Entry.Version);
     }
 
     /// <summary>Makes sure that the client has a row's current state after the next reliable delta.</summary>
@@ -201,6 +211,32 @@ internal sealed class View(Viewer viewer, Feed feed)
             Unsent |= SectionParts.Clock;
             MarkDue();
         }
+    }
+
+    /// <summary>Hurries a row that its player has written, and has the client show it at once.</summary>
+    public void HurryOwn(Member member)
+    {
+        Hurry(member);
+        if (feed.IsTimed && Pending.ContainsKey(member.Handle))
+            OwnRows.Add(2 * member.Handle);
+    }
+
+    /// <summary>Call it before a row that its player has deleted is removed.</summary>
+    public void OnOwnDeletion(Member member)
+    {
+        if (feed.IsTimed && Covers(member))
+            OwnRows.Add((2 * member.Handle) + 1);
+    }
+
+    /// <summary>Call it before a deleted row is removed. The member is null if its audience never had it.</summary>
+    public void AddLastVersion(Member? member, RowVersion version)
+    {
+        if (viewer.IsReset || LastVersions.Count == LastVersionsMax)
+            return;
+        var had = member is not null && Covers(member) ? HeldVersionOf(member) : null;
+        var baseline = had is null ? null : Baselines.GetValueOrDefault(member!.Handle) ?? new Baseline(member, had);
+        LastVersions.Add(new(version, baseline, IsMoving: had is { IsMoving: true }));
+        MarkDue();
     }
 
     /// <summary>Moves a pending row to <see cref="Chosen"/>.</summary>
@@ -237,15 +273,25 @@ internal sealed class View(Viewer viewer, Feed feed)
 
     public void Remove(Member member)
     {
-        if (Baselines.Remove(member.Handle, out var baseline))
-            baseline.Sent = 0;
-        if ((Pending.Remove(member.Handle, out var pending) ? pending.Had : member.Entry.Version) is not { } had)
+        var had = HeldVersionOf(member);
+        Baselines.Remove(member.Handle);
+        Pending.Remove(member.Handle);
+        if (had is null)
             return;
         MovingCount -= had.IsMoving ? 1 : 0;
         Removed.Add(member.Handle);
         MarkDue();
     }
+
+    private RowVersion? HeldVersionOf(Member member) =>
+        Pending.TryGetValue(member.Handle, out var pending) ? pending.Had : member.Entry.Version;
 }
+
+/// <summary>A deleted row as it was last committed. Clients draw it, and do not store it.</summary>
+/// <param name="Version">It has no velocity.</param>
+/// <param name="Baseline">What the client holds of the row; null if it never got it.</param>
+/// <param name="IsMoving">Whether the client would move the row on until its removal arrives.</param>
+internal readonly record struct LastVersion(RowVersion Version, Baseline? Baseline, bool IsMoving);
 
 /// <param name="Member">The row.</param>
 /// <param name="Had">The version that the client holds; null if none.</param>
@@ -352,11 +398,11 @@ internal sealed class Viewer(ulong session, PeerId player)
     /// <summary>The cost of the loads of this flush.</summary>
     public long LoadedBytes { get; set; }
 
-    /// <summary>The changes of its own calls, which must not wait for their priority.</summary>
+    /// <summary>The changes of its own calls, which wait neither for their priority nor for the drawn time.</summary>
     public Queue<(ulong Transaction, RowChange Change)> Written { get; } = new();
 
     /// <summary>The events that follow the next delta.</summary>
-    public List<byte[]> Events { get; } = [];
+    public List<(byte[] Message, EventTiming Timing)> Events { get; } = [];
 
     public long EventBytes { get; set; }
 

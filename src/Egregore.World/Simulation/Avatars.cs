@@ -184,7 +184,7 @@ internal interface IRewind
     Position? SeenInTick(PeerId player, PeerId target);
 
     /// <summary>
-    /// How far behind its own tick a player draws the server's rows, in milliseconds; null for a bot.
+    /// How far behind its own tick a player draws smoothed fields, in milliseconds; null for a bot.
     /// </summary>
-    int? ViewDelayMsOf(PeerId player);
+    int? RowDelayMsOf(PeerId player);
 }

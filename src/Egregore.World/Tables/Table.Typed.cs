@@ -413,6 +413,9 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
 
     internal override int KeyHash(object row) => _key((TRow)row).GetHashCode();
 
+    internal override bool HaveSameKey(object row, object other) =>
+        Typed.Codec.Compare(_key((TRow)row), _key((TRow)other)) == 0;
+
     internal override string KeyText(object row) => FormattableString.Invariant($"{_key((TRow)row)}");
 
     internal override byte[][] IndexValues(object row) =>

@@ -156,6 +156,8 @@ public abstract class Table
 
     internal abstract int KeyHash(object row);
 
+    internal abstract bool HaveSameKey(object row, object other);
+
     /// <summary>A row's key, as a page shows it.</summary>
     internal abstract string KeyText(object row);
 

@@ -75,6 +75,11 @@ public abstract class TableDefinition
     /// <summary>Whether updates of its rows may travel as datagrams.</summary>
     internal bool IsFast => !IsAtomic && (IsDeclaredFast || IsControlled);
 
+    /// <summary>
+    /// Whether clients show its changes when the drawn time reaches them. They show those of other tables on arrival.
+    /// </summary>
+    public bool IsOnTimeline => !IsAtomic && (HasCells || SmoothFields.Count > 0);
+
     /// <summary>By the schema's name of a field: the step to which clients get it rounded.</summary>
     internal Dictionary<string, double> Precisions { get; } = [];
 

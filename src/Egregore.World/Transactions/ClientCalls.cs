@@ -130,6 +130,7 @@ public sealed class ClientCalls
                 Sender = state.Peer.LocalSeat(view.Seat),
                 Session = state.Id,
                 Request = view.Request,
+                Author = state.Viewer,
                 ArgumentBytes = view.Arguments,
             }
         );
@@ -142,12 +143,6 @@ public sealed class ClientCalls
         if (context.HitAfterMs is not null || context.WasTargetVisible is not null)
             _output.ObservationReported(state.Id, context.HitAfterMs, context.WasTargetVisible);
         state.Request = view.Request;
-        foreach (var change in _transactor.Db.Changes)
-        {
-            if (change is { After: not null, Table.Definition.IsRanked: true } && state.Viewer.Views is not null)
-                state.Viewer.Written.Enqueue((outcome.Transaction, change));
-        }
-
         var group = _transactor.Journal.NewestGroup;
         var answer = new Answer(view.Request, outcome.Transaction, outcome.Code, outcome.Text, IsGiven: group is null)
         {

@@ -15,6 +15,9 @@ public interface ITransactorOutput
     /// <param name="payload">Valid during the call only: the host copies it into the session's own buffer.</param>
     void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload);
 
+    /// <summary>Like <see cref="Send"/>, for an event. Its envelope's sequence number holds the timing.</summary>
+    void SendEvent(ulong session, EventTiming timing, ReadOnlySpan<byte> payload) => Send(session, Kind.Event, payload);
+
     /// <summary>
     /// A reducer threw an exception other than a rejection, which is a bug in the game. Its transaction was rolled
     /// back.

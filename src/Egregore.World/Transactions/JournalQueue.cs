@@ -231,10 +231,10 @@ public sealed class JournalQueue
     }
 
     /// <summary>Hands the committed transaction's changes and events to its group, or publishes them at once.</summary>
-    internal void Commit(long worldTimeMs, int heldBytes)
+    internal void Commit(long timeMs, int heldBytes)
     {
         var isSmoothChanged = _db.Changes.Exists(static change => change.Table.Definition.ChangesSmoothField(change));
-        var smoothTimeMs = isSmoothChanged ? worldTimeMs + _transactor.Simulation.LagMs : 0;
+        var smoothTimeMs = isSmoothChanged ? timeMs : 0;
         if (NewestGroup is not { } group)
         {
             Publish(_transactor.Transaction, _db.Changes, _transactor.Context.Events!, smoothTimeMs);

@@ -57,6 +57,7 @@ public sealed class Replicator
     public void Flush()
     {
         _transactor.Shared?.Update();
+        _publisher.Timeline.BeginFlush(_transactor.DurableTransaction);
         if (_events.Count > 0)
             QueueEvents();
         Invariant.Check(!_transactor.Db.IsInTransaction);
@@ -89,20 +90,36 @@ public sealed class Replicator
                 CallChanged((ScheduledCall?)change.Before, (ScheduledCall?)change.After);
         }
         _events.AddRange(events);
-        _publisher.SmoothTimeMs = Math.Max(_publisher.SmoothTimeMs, smoothTimeMs);
     }
 
-    /// <summary>Call it after each transaction, and say whether that answers a player's call.</summary>
-    internal void OnCommitted(bool isCall)
+    /// <summary>Call it after each transaction, before the journal takes its changes and events.</summary>
+    /// <param name="call">What it has run.</param>
+    /// <param name="timeMs">The time that clients draw it at.</param>
+    internal void OnCommitted(in TransactionCall call, long timeMs)
     {
-        if (_publisher.Viewers.Count > 0)
-            _publisher.Reliable.Add(_transactor.Transaction, _transactor.Db.Changes, isCall);
+        if (_publisher.Viewers.Count == 0)
+            return;
+        var (number, changes) = (_transactor.Transaction, _transactor.Db.Changes);
+        var events = _transactor.Context.Events!;
+        if (call.DueMs is null)
+            _publisher.Reliable.Add(number, changes, isCall: call.Request != 0);
+        var isInterpolated = _publisher.Timeline.Add(number, changes, events.Count > 0, timeMs);
+        for (var i = 0; i < events.Count; i++)
+            events[i] = events[i] with { IsInterpolated = isInterpolated, Author = call.Author?.Session ?? 0 };
+        if (call.Author is not { Views: not null } author)
+            return;
+        foreach (var change in changes)
+        {
+            if (change.Table.Definition.IsRanked)
+                author.Written.Enqueue((number, change));
+        }
     }
 
     /// <summary>Transactions were undone, so no session waits for its join any longer.</summary>
     internal void OnUndone()
     {
         _publisher.Reliable.RemoveAfter(_transactor.DurableTransaction);
+        _publisher.Timeline.RemoveAfter(_transactor.DurableTransaction);
         foreach (var viewer in _publisher.Viewers)
         {
             viewer.OpenedAt = 0;
@@ -154,11 +171,12 @@ public sealed class Replicator
         }
     }
 
-    private static void Queue(in EmittedEvent emitted, Viewer viewer)
+    private void Queue(in EmittedEvent emitted, Viewer viewer)
     {
         if (viewer.Simulates(emitted.SimulatedTick))
             return;
-        viewer.Events.Add(emitted.Message);
+        var timing = new EventTiming(_publisher.Timeline.TimeMs, emitted.IsInterpolated);
+        viewer.Events.Add((emitted.Message, emitted.Author == viewer.Session ? default : timing));
         viewer.EventBytes += emitted.Message.Length;
     }
 }

@@ -286,9 +286,10 @@ public sealed class Transactor
             recorder.Commit(call);
         else
             Simulation.Commit();
-        Replicator.OnCommitted(isCall: call.Request != 0);
+        var timeMs = (call.DueMs ?? WorldTimeMs) + Simulation.LagMs;
+        Replicator.OnCommitted(call, timeMs);
         var outcome = new CallOutcome(RefusalCode.None, "", Transaction) { Value = value };
-        Journal.Commit(call.DueMs ?? WorldTimeMs, heldBytes);
+        Journal.Commit(timeMs, heldBytes);
         return outcome;
     }
 
@@ -336,6 +337,9 @@ internal readonly ref struct TransactionCall(
     public ulong Session { get; init; }
 
     public uint Request { get; init; }
+
+    /// <summary>The client that has caused it, and so shows its changes at once.</summary>
+    public Viewer? Author { get; init; }
 
     public ScheduledId Scheduled { get; init; }
 

@@ -161,7 +161,7 @@ public sealed class ClientCacheTests
         static byte[] EmptyTable(string name)
         {
             var writer = new PartWriter();
-            new DeltaHeader(IsReset: true, Ack: 0, Transaction: 9, SmoothTimeMs: 0).Write(writer);
+            new DeltaHeader(IsReset: true, Ack: 0, Transaction: 9, TimeMs: 0).Write(writer);
             writer.Varint((ulong)SectionParts.Layout);
             writer.Text(name);
             new RowLayout([], [], 0).Write(writer);

@@ -5,6 +5,7 @@ import type { Envelope, Read } from '../wire/messages';
 import type { GameDescription } from './description';
 import type { Point, PlayerSample } from './players';
 import type { Row } from './rows';
+import type { EventTiming, Timing } from './timing';
 
 /** The player and the room of a join. */
 export interface Identity {
@@ -35,12 +36,11 @@ export interface CoreHost {
   now(): number;
   /** Sends one envelope to the server. */
   send(message: Uint8Array): void;
-  /** `atMs` is the server time of the row's smoothed fields; see `Smoother.change`. */
-  row(table: number, row: Row, exists: boolean, atMs: number): void;
+  row(table: number, row: Row, exists: boolean, timing: Timing): void;
   /** `code` is a `RefusalCode`. A call that has succeeded is settled after its rows. */
   settle(request: number, code: number, text: string, value: Uint8Array): void;
   /** A predicted event has an outcome: whether the server confirms it. */
-  event(event: number, body: Uint8Array, outcome?: Promise<boolean>): void;
+  event(event: number, body: Uint8Array, timing?: EventTiming, outcome?: Promise<boolean>): void;
   said(id: string, text: string): void;
   module(module: number, kind: 'messages' | 'events', body: Uint8Array): void;
   notice(text: string): void;
@@ -57,8 +57,10 @@ export interface Frame {
   /** The estimated time of the server, and the earlier one at which smoothed fields are drawn. */
   timeMs: number;
   smoothTimeMs: number;
-  /** The interpolation delay, if it is not the game's: a rollback room interpolates over one tick. */
-  delayMs?: number;
+  /** The server time at which other players are drawn; infinite unless that is in the past. */
+  playersTimeMs: number;
+  /** The interpolation delay. A rollback room interpolates over one tick. */
+  delayMs: number;
   rttMs: number | null;
   /** Whether the player has a position, and all rows have arrived. */
   isReady: boolean;

@@ -31,6 +31,9 @@ export interface GameDescription {
   flat: boolean;
   /** Whether the game has no motion. */
   still: boolean;
+  /** Present if players are drawn as the rows that they control. */
+  playersAreRows?: true;
+  /** 0 if the page adapts the interpolation delay to its line. */
   smoothDelayMs: number;
   /** Present if the server's environment is Development. */
   isDevelopment?: true;
@@ -69,6 +72,8 @@ export interface TableDescription {
   fields: Field[];
   /** The fields that the page interpolates. */
   smooth: string[];
+  /** Present if its changes show when the drawn time reaches them, and not on arrival. */
+  isOnTimeline?: true;
 }
 
 /** A field of a FlatBuffers table. */

@@ -1,24 +1,25 @@
 import type { Row } from './rows';
+import type { Table } from './table';
+import { ChangeKind, waits, type Timing } from './timing';
 import { objectReader, type Read } from './values';
 
 /** How much longer than the delay a row's versions are kept, in case the clock lags. */
 const SLACK_MS = 1000;
-/** The time over which a rollback's correction is smoothed. */
+/** The time over which a correction is smoothed. */
 const GLIDE_MS = 100;
+/** A row that changes from interpolation to prediction gains a round trip and the delay in this time. */
+const CATCH_UP_MS = 800;
 
 /** A *version* is a server time, followed by all numbers in a row's smoothed fields. */
 interface Track {
-  /** The row that the page has. Its smoothed fields hold the drawn values. */
-  row: Row;
-  /** The row of the last frame. */
-  drawn: Row;
   /** The server's versions, oldest first. As objects, they would keep the garbage collector busy. */
   versions: number[];
-  /** The error of the drawn values at the last correction, as a version. */
+  /** The error of the drawn values at the last correction, as a version, and when it has faded. */
   error: number[] | undefined;
+  errorEndMs: number;
 }
 
-/** Interpolates the `[Smooth]` fields of one table, as SmoothRows.cs does for native clients. */
+/** Interpolates the `[Smooth]` fields of one table, as SmoothTracks.cs does for native clients. */
 export class Smoother {
   /** Each entry is a field's name, optionally followed by the name of a member of that struct. */
   readonly #fields: readonly (readonly [string, string?])[];
@@ -35,72 +36,46 @@ export class Smoother {
     this.#fields = fields.map((field) => field.split('.') as [string, string?]);
   }
 
-  /**
-   * `atMs` is the server time of the new values; with 0, they apply at once. If it is negated, a rollback has corrected
-   * the values of that time.
-   */
-  change(key: unknown, before: Row | undefined, row: Row | undefined, atMs: number, delayMs: number): void {
-    if (!before || !row) return void this.#tracks.delete(key);
+  /** Records an insert or an update. `before` is the newest version so far. */
+  change(key: unknown, before: Row | undefined, row: Row, timing: Timing, delayMs: number): void {
+    const { kind, atMs } = timing;
     this.#readers ??= this.valuesOf(row).map((value) => this.#readerOf(value));
-    let track = this.#tracks.get(key);
-    const versions = track?.versions ?? this.#flatten(before, Math.abs(atMs) - delayMs, []);
-    const values = this.#flatten(row, Math.abs(atMs), this.#values);
-    const size = values.length;
-    const last = versions.length - size;
-    const lastMs = versions[last]!;
-    if (track) track.row = row;
+    if (!before && !waits(timing)) this.remove(key);
+    if (!before && (kind === ChangeKind.Immediate || kind === ChangeKind.Corrected)) return;
+    const values = this.#flatten(row, atMs, this.#values);
+    const track = this.#tracks.get(key) ?? {
+      versions: before ? this.#flatten(before, atMs - delayMs, []) : [...values],
+      error: undefined,
+      errorEndMs: 0,
+    };
+    const last = track.versions.length - values.length;
     let same = 1;
-    while (same < size && Object.is(values[same], versions[last + same])) same++;
-    if (same === size) return;
-    if (atMs === 0) return void this.#tracks.delete(key);
-    if (!track) this.#tracks.set(key, (track = { row, drawn: before, versions, error: undefined }));
-    if (atMs < 0) {
-      const correction = this.#subtract(versions, last, values, 0, [-atMs]);
-      for (let i = 1; i < size; i++) {
-        for (let at = i; at < last; at += size) versions[at]! -= correction[i]!;
-        versions[last + i] = values[i]!;
-      }
-      track.error = addError(correction, track.error, -atMs);
-      return;
-    }
-    // A row that has rested starts to move one delay before its new value.
-    if (atMs < lastMs || lastMs < atMs - delayMs) versions.push(atMs - delayMs, ...versions.slice(last + 1));
-    // The row is predicted from now on, and no longer drawn in the past.
-    if (atMs < lastMs) {
-      versions.splice(0, last + size);
-      track.error = this.#subtract(this.#flatten(track.drawn, 0, []), 0, versions, 0, [atMs]);
-    }
-    if (atMs === lastMs && last > 0) versions.length = last;
-    // Versions that no frame needs any more make room.
-    const oldestMs = Math.max(this.#drawnMs, atMs - delayMs - SLACK_MS);
-    let first = 0;
-    while (first + size < versions.length && versions[first + size]! < oldestMs) first += size;
-    let end = 0;
-    while (first < versions.length) versions[end++] = versions[first++]!;
-    for (let i = 0; i < size; i++) versions[end++] = values[i]!;
-    if (end < versions.length) versions.length = end;
+    while (same < values.length && Object.is(values[same], track.versions[last + same])) same++;
+    if (before && same === values.length) return;
+    if (kind === ChangeKind.Immediate) return this.remove(key);
+    this.#tracks.set(key, track);
+    if (kind === ChangeKind.Corrected) return this.#correct(track, atMs);
+    if (!before || kind === ChangeKind.Teleported) this.#holdUntil(track, atMs);
+    else this.#prepareMove(track, timing, delayMs);
+    this.#append(track, Math.max(this.#drawnMs, atMs - delayMs - SLACK_MS));
   }
 
-  /** Writes the values at a server time into the rows. */
-  draw(timeMs: number): void {
+  /** Forgets a row that is no longer drawn. */
+  remove(key: unknown): void {
+    this.#tracks.delete(key);
+  }
+
+  /** Writes the values at a server time into a table's rows. */
+  draw(timeMs: number, table: Table): void {
     this.#drawnMs = timeMs;
-    const values = this.#values;
-    const size = values.length;
     this.#tracks.forEach((track, key) => {
-      const { row, versions, error } = track;
-      track.drawn = row;
-      let to = versions.length - size;
-      while (to > 0 && versions[to - size]! > timeMs) to -= size;
-      const from = to > 0 && versions[to]! > timeMs ? to - size : to;
-      const fraction = from < to ? (timeMs - versions[from]!) / (versions[to]! - versions[from]!) : 0;
-      this.#subtract(versions, to, versions, from, values);
-      for (let i = 1; i < size; i++) values[i] = versions[from + i]! + values[i]! * fraction;
-      addError(values, error, timeMs);
-      for (let i = 0; i < this.#fields.length; i++) {
+      const row = table.rowOf(key);
+      const values = this.#interpolate(track, timeMs, this.#values);
+      for (let i = 0; row && i < this.#fields.length; i++) {
         const field = this.#fields[i]!;
         (field[1] ? (row[field[0]] as Row) : row)[field[1] ?? field[0]] = this.#readers![i]!(values, 0);
       }
-      if (Math.max(versions[to]!, error?.[0] ?? 0) < timeMs - SLACK_MS) this.#tracks.delete(key);
+      if (Math.max(track.versions.at(-values.length)!, track.errorEndMs) < timeMs - SLACK_MS) this.remove(key);
     });
   }
 
@@ -113,6 +88,69 @@ export class Smoother {
   /** A row's smoothed fields. */
   valuesOf(row: Row): unknown[] {
     return this.#fields.map((field) => (field[1] ? (row[field[0]] as Row)[field[1]] : row[field[0]]));
+  }
+
+  #interpolate(track: Track, timeMs: number, values: number[]): number[] {
+    const { versions } = track;
+    const size = values.length;
+    let to = versions.length - size;
+    while (to > 0 && versions[to - size]! > timeMs) to -= size;
+    const from = to > 0 && versions[to]! > timeMs ? to - size : to;
+    const fraction = from < to ? (timeMs - versions[from]!) / (versions[to]! - versions[from]!) : 0;
+    this.#subtract(versions, to, versions, from, values);
+    for (let i = 1; i < size; i++) values[i] = versions[from + i]! + values[i]! * fraction;
+    return addError(values, track, timeMs);
+  }
+
+  /** Shifts a mispredicted track to the new values, and keeps the difference as its error. */
+  #correct(track: Track, atMs: number): void {
+    const [{ versions }, values] = [track, this.#values];
+    const last = versions.length - values.length;
+    const correction = this.#subtract(versions, last, values, 0, [atMs]);
+    for (let i = 1; i < values.length; i++) {
+      for (let at = i; at < last; at += values.length) versions[at]! -= correction[i]!;
+      versions[last + i] = values[i]!;
+    }
+    track.error = addError(correction, track, atMs);
+    track.errorEndMs = Math.max(track.errorEndMs, atMs + GLIDE_MS);
+  }
+
+  /** Repeats the newest values at a later time. So a row rests or jumps, and a deleted one keeps its place. */
+  #holdUntil({ versions }: Track, atMs: number): void {
+    const last = versions.length - this.#values.length;
+    if (atMs > versions[last]!) versions.push(atMs, ...versions.slice(last + 1));
+  }
+
+  #prepareMove(track: Track, timing: Timing, delayMs: number): void {
+    const { versions } = track;
+    const last = versions.length - this.#values.length;
+    if (timing.atMs < versions[last]! && !waits(timing)) {
+      // The row is predicted from now on, and no longer drawn in the past.
+      const drawn = this.#interpolate(track, timing.atMs, [...this.#values]);
+      track.error = this.#subtract(drawn, 0, versions, last, [timing.atMs]);
+      track.errorEndMs = timing.atMs + CATCH_UP_MS;
+      versions.splice(0, last + 1, timing.atMs - delayMs);
+    } else if (timing.atMs <= versions[last]! && last > 0) {
+      // Of several values with one time, the last counts.
+      this.#values[0] = versions[last]!;
+      versions.length = last;
+    } else {
+      // A row that has rested starts to move one delay before its new value.
+      this.#holdUntil(track, timing.atMs - delayMs);
+    }
+  }
+
+  /** Adds the new values. Versions that no frame needs any more make room. */
+  #append({ versions }: Track, oldestMs: number): void {
+    const values = this.#values;
+    const size = values.length;
+    values[0] = Math.max(values[0]!, versions.at(-size)!);
+    let first = 0;
+    while (first + size < versions.length && versions[first + size]! < oldestMs) first += size;
+    let end = 0;
+    while (first < versions.length) versions[end++] = versions[first++]!;
+    for (let i = 0; i < size; i++) versions[end++] = values[i]!;
+    if (end < versions.length) versions.length = end;
   }
 
   /** Gives a value's numbers their places in a version. */
@@ -168,9 +206,9 @@ function dot(left: number[], leftAt: number, right: number[], rightAt: number): 
 }
 
 /** Adds to a version what remains of an error at a time. */
-function addError(version: number[], error: number[] | undefined, timeMs: number): number[] {
+function addError(version: number[], { error, errorEndMs }: Track, timeMs: number): number[] {
   if (!error) return version;
-  const fraction = Math.max(0, Math.min(1, 1 - (timeMs - error[0]!) / GLIDE_MS));
+  const fraction = Math.max(0, Math.min(1, (errorEndMs - timeMs) / (errorEndMs - error[0]!)));
   for (let i = 1; i < version.length; i++) version[i]! += error[i]! * fraction;
   return version;
 }

@@ -1,21 +1,18 @@
 import type { Row } from './rows';
-import type { Smoother } from './smooth';
 
 /** Gets the new and the old row. `before` is undefined for an insert, and `now` is undefined for a delete. */
 export type ChangeListener = (now: Row | undefined, before: Row | undefined) => void;
 
 const notifyNobody = () => {};
 
-/** A live table: the rows that the server has, with the player's own predicted changes on top. */
+/** A live table: the server's rows as they are drawn, with the player's own predicted changes on top. */
 export class Table implements Iterable<Row> {
   private readonly rows = new Map<unknown, Row>();
   private readonly keyName: string;
-  private readonly smoother: Smoother | undefined;
   private listeners: readonly ChangeListener[] = [];
 
-  constructor(keyName: string, smoother?: Smoother) {
+  constructor(keyName: string) {
     this.keyName = keyName;
-    this.smoother = smoother;
   }
 
   get size(): number {
@@ -50,14 +47,21 @@ export class Table implements Iterable<Row> {
     return () => (this.listeners = this.listeners.filter((other) => other !== own));
   }
 
+  /** A row's key, as {@link rowOf} and {@link change} take it. */
+  keyOf(row: Row): unknown {
+    return comparable(keyOf(row, this.keyName));
+  }
+
+  rowOf(key: unknown): Row | undefined {
+    return this.rows.get(key);
+  }
+
   /**
    * Inserts, updates or deletes a row. Returns a function that notifies the listeners; call it once the whole batch is
-   * applied. The times are those of {@link Smoother.change}.
+   * applied.
    */
-  change(row: Row, exists: boolean, atMs = 0, delayMs = 0): () => void {
-    const key = comparable(keyOf(row, this.keyName));
+  change(row: Row, exists: boolean, key = this.keyOf(row)): () => void {
     const before = this.rows.get(key);
-    this.smoother?.change(key, before, exists ? row : undefined, atMs, delayMs);
     if (exists) this.rows.set(key, row);
     else this.rows.delete(key);
     // A listener that is added meanwhile has seen the row already.

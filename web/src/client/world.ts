@@ -26,8 +26,8 @@ import { inputWriter, Players, type Player } from './players';
 import type { Progress } from './progress';
 import { RowFormat, type Row } from './rows';
 import type { SharedMap, SharedState } from './shared';
-import { Smoother } from './smooth';
-import { call, logError, Table } from './table';
+import { call, logError, type Table } from './table';
+import { Timeline } from './timeline';
 
 /** The page gives up after this many consecutive failed steps. */
 const FAILED_STEPS_MAX = 5;
@@ -142,14 +142,15 @@ export class World {
   readonly #sharedState: SharedState | undefined;
   readonly #cores: Cores;
   readonly #connection: Connection;
-  /** The core's changes since the last frame. Each applies itself, and returns a function that notifies listeners. */
-  readonly #reported: (() => () => void)[] = [];
+  /** The core's changes of rows since the last frame. Each applies itself, and may return its notification. */
+  readonly #changes: (() => (() => void) | undefined)[] = [];
+  /** What else the core has reported since then. */
+  readonly #reported: (() => void)[] = [];
   #haveRowsChanged = false;
   readonly #options: EnterOptions;
   readonly #network: NetworkSource;
   readonly #inSight: Players;
-  readonly #live: readonly Table[];
-  readonly #smoothers: readonly (Smoother | undefined)[];
+  readonly #timeline: Timeline;
   readonly #events: readonly GameEvent[];
   readonly #calls = new Map<number, { resolve: (value: Uint8Array) => void; reject: (reason: Error) => void }>();
   readonly #writeInput: (input: Record<string, unknown>) => Uint8Array;
@@ -169,7 +170,6 @@ export class World {
   #change: StatusChange = { status: 'connecting', text: '' };
   #rttMs: number | null = null;
   #timeMs = clockNow();
-  #delayMs: number | undefined;
   #failedSteps = 0;
   #notices: string[] = [];
   #entering: Entering | null;
@@ -195,13 +195,10 @@ export class World {
         }),
     );
     storeOnDegraded((reason) => this.#notice(reason));
-    this.#smoothers = game.tables.map(({ smooth }) =>
-      smooth.length > 0 ? new Smoother(smooth.map(camelCase)) : undefined,
-    );
-    this.#live = game.tables.map(({ key }, i) => new Table(camelCase(key), this.#smoothers[i]));
+    const { tables, smoothers } = (this.#timeline = new Timeline(game));
     this.#events = game.events.map(({ fields }) => new GameEvent(fields));
     this.events = Object.fromEntries(game.events.map(({ name }, i) => [camelCase(`on_${name}`), this.#events[i]!.on]));
-    this.tables = Object.fromEntries(game.tables.map((table, i) => [camelCase(table.name), this.#live[i]!]));
+    this.tables = Object.fromEntries(game.tables.map((table, i) => [camelCase(table.name), tables[i]!]));
     this.reducers = Object.fromEntries(
       game.reducers.map((reducer) => [camelCase(reducer.name), this.#reducer(reducer)]),
     );
@@ -221,8 +218,8 @@ export class World {
       );
     this.#inSight = new Players(game.motion, self, name, isSpectator);
     const connection = (this.#connection = new Connection(identity, options.login, () => this.#cores.current));
-    this.#cores = new Cores(identity, this.#coreHost(game), connection.socket, options.runtime);
-    this.#network = { world: this, game, connection, cores: this.#cores, smoothers: this.#smoothers, setTransmit };
+    this.#cores = new Cores(identity, this.#coreHost(), connection.socket, options.runtime);
+    this.#network = { world: this, game, connection, cores: this.#cores, smoothers, setTransmit };
     // `join` resolves before the next frame, so that the page can draw in it.
     connection.onAnnouncement = (text) =>
       this.#listeners.notice.size > 0 ? this.#notice(text) : showBanner(text, ANNOUNCEMENT_MS);
@@ -300,7 +297,7 @@ export class World {
     this.#cores.restart();
     this.#abandonCalls('The rules have changed.');
     // The old rows stay until the new core has all of its own.
-    for (const table of this.#live) for (const row of table) this.#reported.push(() => table.change(row, false));
+    for (const change of this.#timeline.clear()) this.#changes.push(change);
     this.#isReplacing = true;
     return true;
   }
@@ -585,21 +582,18 @@ export class World {
     };
   }
 
-  #coreHost({ smoothDelayMs }: GameDescription): CoreHost {
-    const later = (tell: () => void) => this.#reported.push(() => tell);
-    // The page can add listeners only once `join` has resolved.
-    const afterJoin = (tell: () => void): unknown => later(() => (this.#entering ? afterJoin(tell) : tell()));
+  #coreHost(): CoreHost {
+    const later = (tell: () => void) => this.#reported.push(tell);
     return {
       now: this.#now,
       warn: this.#options.hosted?.warn,
       prediction: () => prediction,
       send: (message) => this.#connection.socket.send(message),
-      row: (table, row, isThere, atMs) => {
-        this.#haveRowsChanged = true;
-        this.#reported.push(() => this.#live[table]!.change(row, isThere, atMs, this.#delayMs ?? smoothDelayMs));
-      },
+      row: (table, row, isThere, timing) =>
+        this.#changes.push(() => this.#timeline.change(table, row, isThere, timing)),
       settle: (...result) => later(() => this.#settle(...result)),
-      event: (event, body, outcome) => afterJoin(() => this.#events[event]?.raise(body, outcome)),
+      event: (event, body, timing, outcome) =>
+        this.#timeline.addEvent(() => this.#events[event]?.raise(body, outcome), timing),
       said: (id, text) => later(() => this.#tell('say', { id, name: this.nameOf(id), text })),
       module: (module, kind, body) => later(() => this.#modules[module]?.[kind].raise(body)),
       notice: (text) => later(() => this.#notice(text)),
@@ -631,14 +625,16 @@ export class World {
   }
 
   /** Applies the whole frame before it notifies any listener. */
-  #show({ timeMs, smoothTimeMs, delayMs, rttMs, isReady, players }: Frame): void {
-    const haveRowsChanged = this.#haveRowsChanged;
-    [this.#timeMs, this.#delayMs, this.#rttMs, this.#haveRowsChanged] = [timeMs, delayMs, rttMs, false];
-    const told = this.#reported.splice(0).map((apply) => apply());
-    const { came, went } = this.#inSight.show(players);
-    for (const smoother of this.#smoothers) smoother?.draw(smoothTimeMs);
-    for (const tell of told) call(tell);
-    this.#followConnection(isReady);
+  #show(frame: Frame): void {
+    [this.#timeMs, this.#rttMs] = [frame.timeMs, frame.rttMs];
+    const changed = this.#timeline.draw(frame, this.#changes.splice(0));
+    const haveRowsChanged = this.#haveRowsChanged || changed.length > 0;
+    this.#haveRowsChanged = false;
+    const { came, went } = this.#inSight.show(frame.players);
+    // The page can add listeners for events only once `join` has resolved.
+    const events = this.#entering ? [] : this.#timeline.takeEvents();
+    for (const told of [changed, this.#reported.splice(0), events]) for (const tell of told) call(tell);
+    this.#followConnection(frame.isReady);
     for (const player of came) this.#tell('join', player);
     for (const player of went) this.#tell('leave', player);
     if (haveRowsChanged) this.#tell('change', undefined);

@@ -1,7 +1,7 @@
 // Measures the parts of a delta without applying it. docs/reference/server-protocol.md describes the format.
 import { camelCase, type GameDescription } from '../client/description';
 import { fromUtf8, viewOf } from '../interop/bytes';
-import { HAS_CELLS, HAS_CLOCK, HAS_LAYOUT, HAS_STEP, MORE_MASKS, Reader } from '../thin/delta';
+import { HAS_CELLS, HAS_CLOCK, HAS_LAYOUT, HAS_STEP, HAS_TIMELINE, MORE_MASKS, PART_BITS, Reader } from '../thin/delta';
 import type { Share } from './share';
 
 /** Where a template's vtable has its first field. */
@@ -71,14 +71,20 @@ export class DeltaMeter {
     const shares: Share[] = [];
     while (reader.at < delta.length) {
       const [start, head] = [reader.at, reader.varint()];
-      if (head & HAS_LAYOUT) layouts.set(head >> 3, readLayout(reader, this.#game));
-      else if (!layouts.has(head >> 3)) layouts = new Map([...this.#earlier(), ...layouts]);
-      const layout = layouts.get(head >> 3);
+      if (head & HAS_LAYOUT) layouts.set(head >> PART_BITS, readLayout(reader, this.#game));
+      else if (!layouts.has(head >> PART_BITS)) layouts = new Map([...this.#earlier(), ...layouts]);
+      const layout = layouts.get(head >> PART_BITS);
       if (!layout) throw new RangeError('A delta has a table without a layout.');
       skip(reader, (head & HAS_CLOCK ? 1 : 0) + (head & HAS_CELLS ? 4 : 0));
+      const fields = new Map<string, number>();
+      if (head & HAS_TIMELINE) {
+        // The marks of the player's own rows, and the last versions of deleted ones.
+        skip(reader, reader.varint());
+        while (reader.varint()) measureRecord(reader, layout, fields);
+      }
       const removed = isDatagram ? 0 : reader.varint();
       skip(reader, removed);
-      const [changed, fields] = [reader.varint(), new Map<string, number>()];
+      const changed = reader.varint();
       for (let i = 0; i < changed; i++) {
         // The handle, and in a datagram the baseline.
         skip(reader, isDatagram ? 2 : 1);

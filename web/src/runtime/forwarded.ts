@@ -13,7 +13,7 @@ export class ForwardedRows {
   constructor(game: GameDescription, host: CoreHost) {
     this.#cache = new RowCache(game, {
       ...host,
-      row: (table, row, exists, atMs) => this.#isKnown || this.ended.has(table) || host.row(table, row, exists, atMs),
+      row: (table, ...change) => this.#isKnown || this.ended.has(table) || host.row(table, ...change),
     });
   }
 

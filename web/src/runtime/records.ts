@@ -1,6 +1,7 @@
 import type { CoreHost, Frame, Identity } from '../client/core';
 import type { Player, PlayerSample } from '../client/players';
 import { RowFormat } from '../client/rows';
+import { AT_ONCE, type EventTiming } from '../client/timing';
 import { fromUtf8, viewOf } from '../interop/bytes';
 import { RECORD_HEAD_BYTES } from '../interop/queue';
 import * as format from './frame_generated';
@@ -34,7 +35,8 @@ export class FrameReader {
   readonly #stateBytes: number;
   /** By handle; 0 is the local player. */
   #people: Map<number, { id: string; name: string }>;
-  #rowTimeMs = 0;
+  #rowTiming = AT_ONCE;
+  #eventTiming: EventTiming | undefined;
   /** The resolvers of unsettled predicted events, by number, and the outcome of the next event. */
   readonly #settles = new Map<number, (isConfirmed: boolean) => void>();
   #outcome: Promise<boolean> | undefined;
@@ -48,7 +50,8 @@ export class FrameReader {
   }
 
   read(bytes: Uint8Array): Frame {
-    const frame: Frame = { timeMs: 0, smoothTimeMs: 0, rttMs: null, isReady: false, isSilent: false, players: [] };
+    const times = { timeMs: 0, smoothTimeMs: 0, playersTimeMs: 0, delayMs: 0 };
+    const frame: Frame = { ...times, rttMs: null, isReady: false, isSilent: false, players: [] };
     const view = viewOf(bytes);
     for (let at = 0; at < bytes.length;) {
       const source = view.getUint16(at, true);
@@ -57,7 +60,7 @@ export class FrameReader {
       at = start + view.getUint32(at + 4, true);
       // Rows are the bulk of a frame, and are read in place.
       if (type === RecordType.Row || type === RecordType.RowGone)
-        this.#host.row(source, this.#formats[source]!.readView(view, start), type === RecordType.Row, this.#rowTimeMs);
+        this.#host.row(source, this.#formats[source]!.readView(view, start), type === RecordType.Row, this.#rowTiming);
       else this.#readRecord(frame, source, type, bytes.subarray(start, at));
     }
     return frame;
@@ -72,12 +75,14 @@ export class FrameReader {
       case RecordType.ForwardingEnd:
         return this.#forwarded.ended.add(source);
       case RecordType.RowTime:
-        return (this.#rowTimeMs = format.readRowTimeHead(view).atMs);
+        return (this.#rowTiming = format.readRowTimeHead(view));
+      case RecordType.EventTime:
+        return (this.#eventTiming = format.readEventTimeHead(view));
       case RecordType.Clock:
         return Object.assign(frame, format.readClockHead(view));
       case RecordType.Event:
-        host.event(source, body, this.#outcome);
-        return (this.#outcome = undefined);
+        host.event(source, body, this.#eventTiming, this.#outcome);
+        return (this.#eventTiming = this.#outcome = undefined);
       case RecordType.Predicted: {
         const { number } = format.readPredictionHead(view);
         return (this.#outcome = new Promise((resolve) => this.#settles.set(number, resolve)));

@@ -2,8 +2,8 @@ import type { CoreHost, Identity } from '../client/core';
 import { camelCase } from '../client/description';
 import { GameEvent, type OnEvent } from '../client/events';
 import { Players, type Player } from '../client/players';
-import { Smoother } from '../client/smooth';
-import { logError, Table } from '../client/table';
+import { logError, type Table } from '../client/table';
+import { Timeline } from '../client/timeline';
 import { EgregoreError, messageOf } from '../interop/errors';
 import { nextTask } from '../interop/task';
 import type { TabExports } from './frame';
@@ -34,11 +34,10 @@ export class Replay {
   isClosed = false;
   readonly #tab: TabExports;
   readonly #reader: FrameReader;
-  readonly #smoothers: readonly (Smoother | undefined)[];
+  readonly #timeline: Timeline;
   readonly #players: Players;
-  /** Pending changes. Each applies itself, and returns a function that notifies listeners. */
-  readonly #reported: (() => () => void)[] = [];
-  #delayMs = 0;
+  /** The changes of rows since the last frame. Each applies itself, and may return its notification. */
+  readonly #changes: (() => (() => void) | undefined)[] = [];
   #timeMs = 0;
   #speed = 1;
   #steppedMs: number | undefined;
@@ -49,16 +48,14 @@ export class Replay {
   constructor(tab: TabExports, identity: Identity, host: CoreHost, bytes: Uint8Array<ArrayBuffer>) {
     const { tables, events, motion } = identity.game;
     [this.#tab, this.file, this.#players] = [tab, new Blob([bytes]), new Players(motion, '', '')];
-    this.#smoothers = tables.map(({ smooth }) => (smooth.length ? new Smoother(smooth.map(camelCase)) : undefined));
-    const live = tables.map(({ key }, i) => new Table(camelCase(key), this.#smoothers[i]));
+    const timeline = (this.#timeline = new Timeline(identity.game));
     const gameEvents = events.map(({ fields }) => new GameEvent(fields));
-    this.tables = Object.fromEntries(tables.map(({ name }, i) => [camelCase(name), live[i]!]));
+    this.tables = Object.fromEntries(tables.map(({ name }, i) => [camelCase(name), timeline.tables[i]!]));
     this.events = Object.fromEntries(events.map(({ name }, i) => [camelCase(`on_${name}`), gameEvents[i]!.on]));
     this.#reader = new FrameReader(identity, {
       ...host,
-      row: (table, row, exists, atMs) =>
-        this.#reported.push(() => live[table]!.change(row, exists, atMs, this.#delayMs)),
-      event: (event, body) => this.#reported.push(() => () => gameEvents[event]?.raise(body)),
+      row: (table, row, exists, timing) => this.#changes.push(() => timeline.change(table, row, exists, timing)),
+      event: (event, body) => timeline.addEvent(() => gameEvents[event]?.raise(body)),
     });
     [this.startMs, this.endMs] = orRefuse(() => [...tab.openReplay(bytes)] as [number, number]);
     for (const [member, value] of Object.entries({ ...this.events, ...this.tables }))
@@ -150,12 +147,11 @@ export class Replay {
 
   #moveTo(timeMs: number, isSeek: boolean, ticksMax = 2 ** 31 - 1): void {
     const frame = this.#reader.read(orRefuse(() => this.#tab.moveReplay(timeMs, isSeek, ticksMax)));
-    [this.#timeMs, this.#delayMs] = [frame.timeMs, frame.delayMs!];
-    const notifications = this.#reported.splice(0).map((apply) => apply());
-    this.#players.show(frame.players.map((player) => ({ ...player, name: this.nameOf(player.id) })));
+    this.#timeMs = frame.timeMs;
     // A seek discards the interpolation history.
-    for (const smoother of this.#smoothers) smoother?.draw(isSeek ? Infinity : frame.timeMs);
-    for (const notify of notifications) notify();
+    const changed = this.#timeline.draw(isSeek ? { ...frame, smoothTimeMs: Infinity } : frame, this.#changes.splice(0));
+    this.#players.show(frame.players.map((player) => ({ ...player, name: this.nameOf(player.id) })));
+    for (const notify of [...changed, ...this.#timeline.takeEvents()]) notify();
   }
 }
 

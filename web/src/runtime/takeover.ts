@@ -1,7 +1,7 @@
 import type { Identity } from '../client/core';
 import { concat, viewOf } from '../interop/bytes';
 import type { ThinCore } from '../thin/core';
-import { HAS_CELLS, HAS_CLOCK, HAS_LAYOUT, MORE_MASKS } from '../thin/delta';
+import { HAS_CELLS, HAS_CLOCK, HAS_LAYOUT, MORE_MASKS, PART_BITS } from '../thin/delta';
 import { SNAPSHOT_HEADER_BYTES } from '../thin/visible';
 import { Kind } from '../wire/egregore_generated';
 import * as wire from '../wire/messages';
@@ -19,6 +19,7 @@ export const Takeover = wire.message({
   state: wire.bytes,
   stateTick: 'long',
   inputs: wire.bytes,
+  delayMs: 'int',
 });
 
 /** Whether the session is live, has a clock, and is not in the middle of a delta or of repeating its calls. */
@@ -39,6 +40,7 @@ export function writeTakeover(thin: ThinCore, identity: Identity): [session: Uin
     offsetMs: BigInt(Math.round(clock.offsetMs)),
     rttMs: Math.round(clock.leastRttMs),
     calls: calls.map((call) => ({ ...call, size: 0 })),
+    delayMs: Math.round(thin.delay.shownMs),
     lastRequest: thin.calls.lastRequest,
     lastSent: calls.findLast(({ wasSent }) => wasSent)?.request,
     state: own.state,
@@ -63,7 +65,7 @@ function* repeatRows({ cache }: ThinCore): Iterable<Uint8Array> {
 
   [Number(cache.transaction), 0].forEach(varint);
   for (const [number, { layout, clockMs, cells, rows }] of cache.sections) {
-    varint((number << 3) | HAS_LAYOUT | HAS_CLOCK | (cells ? HAS_CELLS : 0));
+    varint((number << PART_BITS) | HAS_LAYOUT | HAS_CLOCK | (cells ? HAS_CELLS : 0));
     raw(layout);
     varint(clockMs);
     cells?.forEach(signed);

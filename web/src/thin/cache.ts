@@ -2,13 +2,16 @@ import type { CoreHost } from '../client/core';
 import { camelCase, type GameDescription, type TableDescription } from '../client/description';
 import { RowFormat, type Row } from '../client/rows';
 import { comparable, keyOf } from '../client/table';
+import { AT_ONCE, ChangeKind, type Timing } from '../client/timing';
 import { concat } from '../interop/bytes';
 import { RefusalCode } from '../wire/egregore_generated';
-import { EXPANSION_MAX, HAS_LAYOUT, Reader, readRecord, Section, type Held } from './delta';
+import { EXPANSION_MAX, HAS_LAYOUT, PART_BITS, Reader, readRecord, Section, type Held } from './delta';
 
 /** Matches `ClientCacheOptions` in C#. */
 const ROWS_MAX = 1_100_000;
 const DELTA_MIB_MAX = 512;
+/** A row that has lived only between two deltas is drawn for this long. */
+const BRIEF_MS = 50;
 
 /** The server's rows. It applies each delta as a whole, and reports the net changes. */
 export class RowCache {
@@ -20,16 +23,15 @@ export class RowCache {
   #isStale = true;
   readonly #tables: CachedTable[];
   readonly #host: CoreHost;
+  readonly #onMotion: ((table: number, atMs: number) => void) | undefined;
   #parts: Uint8Array[] = [];
   #partBytes = 0;
-  #smoothTimeMs = 0;
   #creditBytes = 0;
 
-  constructor(game: GameDescription, host: CoreHost) {
-    this.#host = host;
-    this.#tables = game.tables.map(
-      (table, i) => new CachedTable(table, (row, exists) => host.row(i, row, exists, this.#smoothTimeMs)),
-    );
+  /** `onMotion` is called for each table with smoothed fields in a delta, with the delta's server time. */
+  constructor(game: GameDescription, host: CoreHost, onMotion?: (table: number, atMs: number) => void) {
+    [this.#host, this.#onMotion] = [host, onMotion];
+    this.#tables = game.tables.map((table, i) => new CachedTable(table, (...change) => host.row(i, ...change)));
   }
 
   /** Whether no rows are known to be on their way. */
@@ -54,7 +56,9 @@ export class RowCache {
   onDelta(payload: Uint8Array, readRow = readRecord): number {
     const reader = new Reader(payload);
     const [isReset, ack, transaction] = [reader.byte(), reader.varint(), reader.varint()];
-    this.#smoothTimeMs = reader.varint();
+    const atMs = reader.varint();
+    const delayed = atMs ? { kind: ChangeKind.Delayed, atMs } : AT_ONCE;
+    const timingOf = ({ isOwn }: Held) => (isOwn && atMs ? { kind: ChangeKind.Early, atMs } : delayed);
     reader.creditBytes = (isReset ? 0 : this.#creditBytes) + EXPANSION_MAX * payload.length;
     if (isReset) {
       this.sections.clear();
@@ -62,16 +66,21 @@ export class RowCache {
     }
     while (reader.at < payload.length) {
       const head = reader.varint();
-      if (head & HAS_LAYOUT) this.sections.set(head >> 3, new Section(reader));
-      const section = this.sections.get(head >> 3)!;
+      if (head & HAS_LAYOUT) this.sections.set(head >> PART_BITS, new Section(reader));
+      const section = this.sections.get(head >> PART_BITS)!;
       // A newer server may have tables that this page lacks.
       const table = this.#tables.find(({ name }) => name === section.name);
-      for (const row of section.read(reader, head, readRow, ({ key }) => table?.remove(key))) {
+      if (atMs && table?.isSmooth) this.#onMotion?.(head >> PART_BITS, atMs);
+      const changed = section.read(reader, head, readRow, {
+        removed: (row) => table?.remove(row.key, timingOf(row)),
+        ended: (last, held) => atMs && table?.end(last.view!, held?.view, atMs),
+      });
+      for (const row of changed) {
         const { view } = row;
         if (!section.build(row)) continue;
         // Most rows are updated in place, and need no bookkeeping.
-        if (view) table?.report(view, true);
-        else table?.put(row);
+        if (view) table?.report(view, true, timingOf(row));
+        else table?.put(row, timingOf(row));
       }
     }
     this.#creditBytes = reader.creditBytes;
@@ -89,34 +98,43 @@ export class RowCache {
 
 class CachedTable {
   readonly name: string;
-  readonly report: (view: DataView, exists: boolean) => void;
+  readonly isSmooth: boolean;
+  readonly report: (view: DataView, exists: boolean, timing: Timing) => void;
   /** Each row's FlatBuffer, by its key. */
   readonly rows = new Map<unknown, DataView>();
   /** The rows that the current delta has added, replaced or removed, with their previous buffers. */
-  #changes: { key: unknown; before: DataView | undefined }[] = [];
+  #changes: { key: unknown; before: DataView | undefined; timing: Timing }[] = [];
   readonly #keyName: string;
   readonly #keyFormat: RowFormat;
 
-  constructor(table: TableDescription, report: (row: Row, exists: boolean) => void) {
-    [this.name, this.#keyName] = [table.name, camelCase(table.key)];
+  constructor(table: TableDescription, report: (row: Row, exists: boolean, timing: Timing) => void) {
+    [this.name, this.isSmooth, this.#keyName] = [table.name, table.smooth.length > 0, camelCase(table.key)];
     const format = new RowFormat(table.fields);
-    this.report = (view, exists) => report(format.readView(view), exists);
+    this.report = (view, exists, timing) => report(format.readView(view), exists, timing);
     this.#keyFormat = new RowFormat(table.fields.filter(({ name }) => table.key.split(',').includes(name)));
   }
 
   clear(): void {
-    for (const key of this.rows.keys()) this.remove(key);
+    for (const key of this.rows.keys()) this.remove(key, AT_ONCE);
   }
 
-  put(row: Held): void {
+  put(row: Held, timing: Timing): void {
     const key = (row.key ??= comparable(keyOf(this.#keyFormat.readView(row.view!), this.#keyName)));
-    this.#changes.push({ key, before: this.rows.get(key) });
+    this.#changes.push({ key, before: this.rows.get(key), timing });
     this.rows.set(key, row.view!);
   }
 
-  remove(key: unknown): void {
-    this.#changes.push({ key, before: this.rows.get(key) });
+  remove(key: unknown, timing: Timing): void {
+    this.#changes.push({ key, before: this.rows.get(key), timing });
     this.rows.delete(key);
+  }
+
+  /** Reports the last version of a deleted row. If the page never had the row, it comes and goes. */
+  end(last: DataView, held: DataView | undefined, atMs: number): void {
+    const timing = { kind: ChangeKind.Delayed, atMs };
+    if (held && isSame(held, last)) return;
+    this.report(last, true, held ? timing : { ...timing, atMs: atMs - BRIEF_MS });
+    if (!held) this.report(last, false, timing);
   }
 
   /** Reports the net changes in ascending order of keys, as in C#. */
@@ -124,10 +142,10 @@ class CachedTable {
     // The sort is stable, so a key's first change has the row from before the delta.
     const changes = this.#changes.sort(({ key: a }, { key: b }) => (a === b ? 0 : a! < b! ? -1 : 1));
     this.#changes = [];
-    changes.forEach(({ key, before }, i) => {
+    changes.forEach(({ key, before, timing }, i) => {
       const now = this.rows.get(key);
       if (changes[i - 1]?.key === key || (now === before ? !now : now && before && isSame(now, before))) return;
-      this.report((now ?? before)!, now !== undefined);
+      this.report((now ?? before)!, now !== undefined, timing);
     });
   }
 }

@@ -4,6 +4,7 @@ const PING_MS = 5_000;
 /** One slow answer misleads the clock, so a connection starts with several pings. */
 const BURST_PINGS = 4;
 const BURST_MS = 400;
+const DELAY_TOLERANCE_MS = 15;
 const SILENCE_MS = 6_500;
 /** The estimate is never further ahead than this. A larger error is corrected at once. */
 const ERROR_MS_MAX = 250;
@@ -20,6 +21,7 @@ export class ServerClock {
   leastRttMs = 0;
   #shown = { offsetMs: 0, oneWayMs: 0, atMs: 0 };
   #sentMs = 0;
+  #sentDelayMs = 0;
   #pings = 0;
   /** Null while no answer is due. */
   #silenceMs: number | null = null;
@@ -48,8 +50,11 @@ export class ServerClock {
   }
 
   /** A ping, if one is due. */
-  ping(nowMs: number): Uint8Array | null {
-    if (nowMs - this.#sentMs < (this.#pings < BURST_PINGS ? BURST_MS : PING_MS)) return null;
+  ping(nowMs: number, delayMs: number): Uint8Array | null {
+    // Lag compensation needs to hear of a new interpolation delay.
+    const isUrgent = this.#pings < BURST_PINGS || Math.abs(delayMs - this.#sentDelayMs) > DELAY_TOLERANCE_MS;
+    if (nowMs - this.#sentMs < (isUrgent ? BURST_MS : PING_MS)) return null;
+    this.#sentDelayMs = delayMs;
     this.#sentMs = nowMs;
     this.#silenceMs ??= 0;
     const rttMs = Math.min(Math.ceil(this.rttMs ?? 0), 0xffff);
@@ -58,6 +63,7 @@ export class ServerClock {
       sent: BigInt(Math.floor(nowMs)),
       rttMs,
       viewMs: Math.min(rttMs + MARGIN_MS, 0xffff),
+      delayMs: Math.round(delayMs),
     });
   }
 
@@ -91,4 +97,4 @@ export class ServerClock {
   }
 }
 
-const clamp = (value: number, min: number, max: number) => Math.min(Math.max(value, min), max);
+export const clamp = (value: number, min: number, max: number) => Math.min(Math.max(value, min), max);

@@ -1,5 +1,6 @@
 import type { Core, CoreHost, Frame, Identity, LinkMetrics } from '../client/core';
 import { distance, type Point } from '../client/players';
+import { eventTiming } from '../client/timing';
 import { fromUtf8, toUtf8 } from '../interop/bytes';
 import { linkWithStrangers } from '../interop/consent';
 import { Kind, RefusalCode } from '../wire/egregore_generated';
@@ -8,6 +9,7 @@ import { Bucket } from './bucket';
 import { RowCache } from './cache';
 import { Calls } from './calls';
 import { ServerClock } from './clock';
+import { InterpolationDelay } from './delay';
 import { VisiblePlayers } from './visible';
 import { Inputs } from './inputs';
 
@@ -31,6 +33,7 @@ export class ThinCore implements Core {
   readonly visible: VisiblePlayers;
   readonly inputs: Inputs;
   readonly clock = new ServerClock();
+  readonly delay: InterpolationDelay;
   /** The welcome of this connection; null unless the session is live. */
   welcome: (wire.Read<typeof wire.Welcome> & { bytes: Uint8Array }) | null = null;
   /** The newest renewal of the welcome's TURN login, as an envelope. */
@@ -50,7 +53,10 @@ export class ThinCore implements Core {
 
   constructor(identity: Identity, host: CoreHost) {
     [this.#identity, this.#host] = [identity, host];
-    this.cache = new RowCache(identity.game, host);
+    this.delay = new InterpolationDelay(identity.game.smoothDelayMs);
+    this.cache = new RowCache(identity.game, host, (table, atMs) =>
+      this.delay.add(table, atMs, host.now() + this.clock.offsetMs - this.clock.leastRttMs / 2 - atMs),
+    );
     this.calls = new Calls(identity.game, host);
     this.visible = new VisiblePlayers(identity);
     this.inputs = new Inputs(identity.game);
@@ -85,7 +91,7 @@ export class ThinCore implements Core {
     else if (kind === Kind.Delta) this.#onDelta(payload);
     else if (kind === Kind.CallResult) calls.onResult(wire.CallResult.read(payload));
     else if (kind === Kind.Piece) this.#sendPiece(payload);
-    else if (kind === Kind.Event || kind === Kind.Module) this.#onNamed(kind, payload);
+    else if (kind === Kind.Event || kind === Kind.Module) this.#onNamed(kind, payload, sequence);
     else if (kind === Kind.OwnState) visible.onOwnState(payload);
     else if (kind === Kind.Neighbours) visible.onNeighbours(payload);
     else if (kind === Kind.Snapshot) visible.onSnapshot(payload, sequence, this.inputs.tickAt(nowMs + clock.offsetMs));
@@ -113,9 +119,13 @@ export class ThinCore implements Core {
     const [timeMs, oneWayMs] = clock.advance(nowMs);
     if (visible.own) this.inputs.advance(nowMs + clock.offsetMs + clock.leadMs, input);
     this.#flush();
+    const { still, playersAreRows } = this.#identity.game;
+    const delayMs = this.delay.advance(nowMs);
     return {
       timeMs,
-      smoothTimeMs: timeMs - oneWayMs - this.#identity.game.smoothDelayMs,
+      smoothTimeMs: timeMs - oneWayMs - delayMs,
+      playersTimeMs: still ? Infinity : timeMs - oneWayMs - (playersAreRows ? delayMs : visible.delayMs),
+      delayMs,
       rttMs: clock.rttMs,
       isReady: !!visible.own && this.cache.isComplete,
       isSilent: clock.isSilent,
@@ -191,13 +201,14 @@ export class ThinCore implements Core {
     if (ack) this.#send(Kind.DeltaAck, new Uint8Array(Uint32Array.of(ack).buffer));
   }
 
-  #onNamed(kind: Kind, payload: Uint8Array): void {
+  #onNamed(kind: Kind, payload: Uint8Array, sequence: number): void {
     const { name, body } = wire.ModuleMessage.read(payload);
     const { events, modules } = this.#identity.game;
     if (kind === Kind.Event)
       this.#host.event(
         events.findIndex((event) => event.name === name),
         body,
+        eventTiming(sequence, this.#host.now() + this.clock.offsetMs),
       );
     else this.#host.module(modules.indexOf(name), 'messages', body);
   }
@@ -224,7 +235,7 @@ export class ThinCore implements Core {
   }
 
   #ping(nowMs: number): void {
-    const ping = this.clock.ping(nowMs);
+    const ping = this.clock.ping(nowMs, this.delay.shownMs);
     if (!ping) return;
     this.#send(Kind.Ping, ping);
     if (!this.hasDropped) return;

@@ -3,7 +3,10 @@ import { storageOf } from '../client/values';
 import { concat, fromUtf8, viewOf } from '../interop/bytes';
 
 /** What a section has before its rows. The table's number is above these bits. */
-export const [HAS_LAYOUT, HAS_CLOCK, HAS_CELLS] = [1, 2, 4];
+export const [HAS_LAYOUT, HAS_CLOCK, HAS_CELLS, HAS_TIMELINE] = [1, 2, 4, 8];
+export const PART_BITS = 4;
+/** Before a last version: the client never got the row. A higher number is a handle, plus 2. */
+const BRIEF_ROW = 1;
 export const MORE_MASKS = 0x80;
 export const HAS_STEP = 0x10;
 
@@ -67,8 +70,17 @@ export interface Held {
   view?: DataView | undefined;
   /** This many of its first lanes may have changed since that was built. */
   staleLanes: number;
+  /** Whether the player's own call has written or deleted it in this delta. */
+  isOwn: boolean;
   /** For the cache. */
   key?: unknown;
+}
+
+/** What a section reports besides the rows to build. */
+export interface SectionListener {
+  removed(row: Held): void;
+  /** How a deleted row was last committed. `held` is missing if no earlier delta had it. */
+  ended(last: Held, held: Held | undefined): void;
 }
 
 /** What the connection has brought of one table. */
@@ -100,17 +112,20 @@ export class Section {
   }
 
   /** Applies the rest of a section. It reports the removed rows, and returns those to build. */
-  read(reader: Reader, parts: number, readRow: typeof readRecord, onRemoved: (row: Held) => void): Held[] {
+  read(reader: Reader, parts: number, readRow: typeof readRecord, listener: SectionListener): Held[] {
     const changed: Held[] = [];
     const mark = (row: Held, lanes: number) => {
       if (row.staleLanes === 0) changed.push(row);
       row.staleLanes = lanes;
+      row.isOwn = false;
     };
     if (parts & HAS_CLOCK) this.#advance(reader.varint(), mark);
     if (parts & HAS_CELLS) this.cells = Array.from({ length: 4 }, () => reader.signed());
+    const own = parts & HAS_TIMELINE ? this.#readTimeline(reader, readRow, listener) : undefined;
     for (let left = reader.varint(), handle = 0; left > 0; left--) {
       const row = this.rows.get((handle += reader.signed()))!;
-      onRemoved(row);
+      row.isOwn = !!own?.has(2 * handle + 1);
+      listener.removed(row);
       this.rows.delete(handle);
       this.#moving.delete(row);
       row.staleLanes = 0;
@@ -118,15 +133,12 @@ export class Section {
     const smooth = this.#smoothCount;
     for (let left = reader.varint(), handle = 0; left > 0; left--) {
       let row = this.rows.get((handle += reader.signed()));
-      if (!row) {
-        reader.grow(this.#template.length + 4 * this.#lanes.length);
-        row = { values: this.#lanes.map(() => 0), tail: NO_TAIL, staleLanes: 0, view: undefined, key: undefined };
-        this.rows.set(handle, row);
-      }
+      if (!row) this.rows.set(handle, (row = this.#newRow(reader)));
       readRow(reader, row);
       if (row.values.some((value, i) => value && i >= smooth && i < 2 * smooth)) this.#moving.add(row);
       else this.#moving.delete(row);
       mark(row, row.values.length);
+      row.isOwn = !!own?.has(2 * handle);
     }
     return changed;
   }
@@ -146,6 +158,31 @@ export class Section {
     }
     row.staleLanes = 0;
     return isChanged;
+  }
+
+  #newRow(reader: Reader): Held {
+    reader.grow(this.#template.length + 4 * this.#lanes.length);
+    const values = this.#lanes.map(() => 0);
+    return { values, tail: NO_TAIL, staleLanes: 0, view: undefined, isOwn: false, key: undefined };
+  }
+
+  /** Reports the last versions of deleted rows, and returns the marks of the player's own rows. */
+  #readTimeline(reader: Reader, readRow: typeof readRecord, listener: SectionListener): Set<number> {
+    const own = new Set<number>();
+    for (let left = reader.varint(); left > 0; left--) own.add(reader.varint());
+    // Each copy is decoded, so a few bytes must not stand for a large row again and again.
+    const ended = new Set<number>();
+    for (let name; (name = reader.varint());) {
+      const held = this.rows.get(name - BRIEF_ROW - 1);
+      if (name !== BRIEF_ROW && (!held || ended.has(name))) throw new RangeError('A delta ends a row twice.');
+      ended.add(name);
+      const last = held ? { ...held, values: [...held.values], view: undefined } : this.#newRow(reader);
+      readRow(reader, last);
+      last.staleLanes = last.values.length;
+      this.build(last);
+      if (!own.has(2 * (name - BRIEF_ROW) - 1)) listener.ended(last, held);
+    }
+    return own;
   }
 
   #advance(clockMs: number, onMoved: (row: Held, lanes: number) => void): void {

@@ -51,7 +51,8 @@ export class VisiblePlayers {
   others = new Map<number, Body & Read<typeof Neighbour>>();
   readonly #identity: Identity;
   readonly #tickMs: number;
-  readonly #delayMs: number;
+  /** How far behind the newest snapshot players are drawn. */
+  readonly delayMs: number;
   readonly #stateBytes: number;
   #welcomeMs = 0;
 
@@ -59,7 +60,7 @@ export class VisiblePlayers {
     const { tickRateHz, motion } = identity.game;
     this.#identity = identity;
     this.#tickMs = 1000 / tickRateHz;
-    this.#delayMs = 2 * Math.max(this.#tickMs, SERVER_TICK_MS) + JITTER_MS;
+    this.delayMs = 2 * Math.max(this.#tickMs, SERVER_TICK_MS) + JITTER_MS;
     this.#stateBytes = (motion.packing?.bytes ?? motion.stateBytes + motion.inputBytes) + 1;
   }
 
@@ -116,7 +117,7 @@ export class VisiblePlayers {
   show(timeMs: number, oneWayMs: number, camera: Point | undefined): PlayerSample[] {
     const { own } = this;
     if (!own) return [];
-    const draw = (body: Body) => this.#draw(body, timeMs - oneWayMs - this.#delayMs);
+    const draw = (body: Body) => this.#draw(body, timeMs - oneWayMs - this.delayMs);
     const { self, name } = this.#identity;
     const all: PlayerSample[] = [{ ...UNLINKED, ...draw(own), ...camera, id: self, name, state: viewOf(own.state!) }];
     for (const [handle, other] of this.others) {

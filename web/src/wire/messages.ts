@@ -87,7 +87,14 @@ export const Welcome = message({
 
 export const Refusal = message({ code: 'ubyte', text: 'string', sequence: null, target: 'peer' });
 export const Handoff = message({ path: 'string', ticket: 'string', node: 'string', isAhead: 'bool' });
-export const Ping = message({ id: 'uint', sent: 'ulong', rttMs: 'ushort', viewMs: 'ushort' });
+export const Ping = message({
+  id: 'uint',
+  sent: 'ulong',
+  rttMs: 'ushort',
+  viewMs: 'ushort',
+  linked: null,
+  delayMs: 'ushort',
+});
 export const Pong = message({ id: 'uint', sent: 'ulong', received: 'ulong' });
 export const PeerLeave = message({ peer: 'peer', reason: 'string' });
 export const Vote = message({ peer: 'peer', offence: 'ubyte', reason: 'string' });

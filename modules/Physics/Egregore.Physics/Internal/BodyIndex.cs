@@ -52,7 +52,7 @@ public sealed class BodyIndex : IObstacles
         _isFlat = db.Definition.Motion!.IsFlat;
         var terrain = (db.Definition.Motion as IMotion)?.Terrain;
         _hasGravity = terrain is not ICollidingMotion { ObstacleGravity: 0 };
-        DelayMs = db.Definition.SmoothDelayMs + RoundTripMs;
+        DelayMs = db.Definition.UsualDelayMs + RoundTripMs;
         (_db, Surroundings) = (db, new Surroundings(db.Definition));
         _edgeHeight = (int)(Math.Max(1 / 16.0, (terrain as Character)?.StepHeight ?? 0) * Extent.PerUnit);
         CountMax = Math.Min(

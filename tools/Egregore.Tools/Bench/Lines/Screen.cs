@@ -48,7 +48,7 @@ internal sealed class Screen
         // A predicted disc moves without news from the server.
         if (disc?.Player == _core.Self || _core.Cache.Predictor.Linked.Exists(seat => seat.Id == disc?.Player))
             return;
-        var tick = _core.Clock.TickAt(_core.Cache.SmoothTimeMs);
+        var tick = _core.Clock.TickAt(_core.Cache.Timing.AtMs);
         foreach (var rival in _rivals.Values)
         {
             var changes = rival.Player.Changes;
