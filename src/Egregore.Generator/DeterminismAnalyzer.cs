@@ -25,6 +25,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
         "Migration",
         "Index",
         "Cell",
+        "Radius",
     ];
 
     /// <inheritdoc/>

@@ -248,6 +248,14 @@ public sealed class RankedAttribute : Attribute
 public sealed class CellAttribute : Attribute;
 
 /// <summary>
+/// Marks the number, a field or a computed property, that is a row's radius in units around its
+/// <see cref="CellAttribute">position</see>. <c>Touching</c> finds the row by its edge. NaN and negative values count
+/// as 0.
+/// </summary>
+[AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
+public sealed class RadiusAttribute : Attribute;
+
+/// <summary>
 /// Reserves the numbers of fields that were removed from a record or a reducer, so that stored rows and calls stay
 /// readable. Fields are numbered from 0, counting both current and removed fields.
 /// </summary>

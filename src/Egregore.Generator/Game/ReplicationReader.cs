@@ -9,14 +9,25 @@ namespace Egregore.Generator.Game;
 internal static class ReplicationReader
 {
     /// <summary>The attributes that only a table's fields can have.</summary>
-    public static readonly string[] Attributes = ["Private", "Precision", "Nearby", "Controlled"];
+    public static readonly string[] Attributes = ["Private", "Precision", "Nearby", "Controlled", "Radius"];
 
     /// <summary>The attributes whose fields clients need.</summary>
-    private static readonly string[] Public = ["Key", "Owner", "Nearby", "Cell", "Smooth", "Precision", "Ranked"];
+    private static readonly string[] Public =
+    [
+        "Key",
+        "Owner",
+        "Nearby",
+        "Cell",
+        "Radius",
+        "Smooth",
+        "Precision",
+        "Ranked",
+    ];
 
     /// <summary>The error for one of these attributes outside of a table, where it would do nothing.</summary>
     public static GameError? Misplaced(ISymbol parameter, string attribute) =>
         VisibilityReader.IsField(parameter)
+        || (parameter is IPropertySymbol && Find(parameter.ContainingType, "Table") is not null)
             ? null
             : new GameError(
                 GameErrorKind.Replication,
@@ -65,12 +76,18 @@ internal static class ReplicationReader
         foreach (var (member, i) in With("Priority").Select((member, i) => (member, i)))
         {
             code.Append($".Priority(static row => row.@{member.Name})");
-            var isNumber =
-                TypeOf(member).SpecialType
-                is >= SpecialType.System_SByte
-                    and <= SpecialType.System_Double
-                    and not SpecialType.System_Decimal;
-            Check(member, i == 0 && isNumber, $"give {record.Name} one [Priority], on a number");
+            Check(member, i == 0 && IsNumber(member), $"give {record.Name} one [Priority], on a number");
+        }
+
+        foreach (var (member, i) in With("Radius").Select((member, i) => (member, i)))
+        {
+            code.Append($".Radius(static row => row.@{member.Name})");
+            Check(member, i == 0 && IsNumber(member), $"give {record.Name} one [Radius], on a number");
+            Check(
+                member,
+                hasCell && !With("Cell").Any(cell => TypeOf(cell).ToDisplayString() == "Egregore.Cell"),
+                $"the [Radius] of {record.Name} needs a centre: write [Cell] before a vector, a Position or a Body"
+            );
         }
 
         foreach (var field in With("Precision"))
@@ -110,4 +127,10 @@ internal static class ReplicationReader
                 context.Fail(GameErrorKind.Replication, symbol, problem);
         }
     }
+
+    private static bool IsNumber(ISymbol member) =>
+        TypeOf(member).SpecialType
+            is >= SpecialType.System_SByte
+                and <= SpecialType.System_Double
+                and not SpecialType.System_Decimal;
 }

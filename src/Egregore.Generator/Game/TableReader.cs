@@ -103,7 +103,7 @@ internal sealed class TableReader(DeclarationContext context)
     {
         var isHashed = (Find(member, "Key") ?? Find(member, "Index")) is not null;
         if (member is IPropertySymbol)
-            return isHashed || (Find(member, "Cell") ?? Find(member, "Ranked")) is not null;
+            return isHashed || (Find(member, "Cell") ?? Find(member, "Radius") ?? Find(member, "Ranked")) is not null;
         return isHashed
             && TypeOf(member) is { SpecialType: SpecialType.None, TypeKind: not TypeKind.Enum } type
             && !KeyTypes.IsBuiltIn(type);

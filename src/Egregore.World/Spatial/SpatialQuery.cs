@@ -10,8 +10,16 @@ internal readonly struct SpatialQuery(Position from, Position to, double radius)
     private readonly int _rawRadius = Position.RawRadius(radius);
 
     /// <summary>The cells that the shape may touch.</summary>
-    public CellRange CellsIn(bool isFlat) =>
-        CellRange.Around(from, _rawRadius, isFlat).Union(CellRange.Around(to, _rawRadius, isFlat));
+    /// <param name="isFlat">Whether the game is 2D.</param>
+    /// <param name="marginRaw">Widens the shape, in 1/256 unit.</param>
+    public CellRange CellsIn(bool isFlat, long marginRaw = 0)
+    {
+        var reach = _rawRadius + marginRaw;
+        return CellRange.Around(from, reach, isFlat).Union(CellRange.Around(to, reach, isFlat));
+    }
+
+    /// <summary>The shape with a radius that is larger by 0 or more units.</summary>
+    public SpatialQuery Widened(double units) => new(from, to, radius + units);
 
     /// <summary>
     /// The value by which matches are sorted: the distance from the centre, or the progress along the segment. Null for

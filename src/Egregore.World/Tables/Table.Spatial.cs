@@ -51,12 +51,88 @@ public sealed partial class Table<TRow, TKey>
         return matches.ConvertAll(static match => match.Row);
     }
 
+    /// <summary>
+    /// The rows whose own circle overlaps or touches a circle, or a sphere in a 3D game: the nearest centre first, and
+    /// then by key. A row's size is its <c>[Radius]</c>, or 0 if the table has none.
+    /// </summary>
+    /// <inheritdoc cref="Near" path="/param"/>
+    /// <inheritdoc cref="Near" path="/exception"/>
+    /// <example><code>foreach (var blob in Blobs.Touching(ctx.Here, radius: 1)) Blobs.Delete(blob.Id);</code></example>
+    public IReadOnlyList<TRow> Touching(Position centre, double radius) => Touching(centre, centre, radius);
+
+    /// <summary>
+    /// The rows whose own circle a moving circle overlaps or touches, in the order in which it passes their centres.
+    /// </summary>
+    /// <param name="from">Where the moving circle starts.</param>
+    /// <param name="to">Where it ends.</param>
+    /// <param name="radius">Its radius in units, 0 or more.</param>
+    /// <inheritdoc cref="Near" path="/exception"/>
+    public IReadOnlyList<TRow> Touching(Position from, Position to, double radius)
+    {
+        _ = PositionOf;
+        var query = new SpatialQuery(from, to, radius);
+        List<(double Measure, TRow Row)>? matches = null;
+        if (_radii is null)
+            AddTouching(query, _cells!, query.CellsIn(Typed.IsFlat), ref matches);
+        for (var level = 0; _radii is not null && level < LooseGrid.Levels; level++)
+        {
+            if (_radii[level].Buckets.Count == 0)
+                continue;
+            var cells = query.CellsIn(Typed.IsFlat, LooseGrid.MarginRawOf(level));
+            AddTouching(query, _radii[level], LooseGrid.CellsOn(level, cells), ref matches);
+        }
+
+        var reads = BeginRead(matches?.Count ?? 0);
+        if (matches is null)
+            return Array.Empty<TRow>();
+        matches.Sort(Compare);
+        // A replay finds the same rows without those that did not match.
+        foreach (var (_, row) in matches)
+            reads?.Record(_key(row), row);
+        return matches.ConvertAll(static match => match.Row);
+    }
+
+    private Func<TRow, Position> PositionOf =>
+        Typed.PositionOf
+        ?? throw new InvalidOperationException(
+            $"Table {Typed.Name} has no positions: write [Cell] before a field or property of type Position."
+        );
+
+    private void AddTouching(
+        in SpatialQuery query,
+        TableIndex<TRow, TKey, Cell> index,
+        CellRange cells,
+        ref List<(double, TRow)>? matches
+    )
+    {
+        if (cells.Count > index.Buckets.Count)
+        {
+            foreach (var rows in index.Buckets)
+                AddTouching(query, rows, ref matches);
+            return;
+        }
+
+        for (var x = cells.LowX; x <= cells.HighX; x++)
+        {
+            for (var z = cells.LowZ; z <= cells.HighZ; z++)
+                AddTouching(query, index.Rows(new Cell((int)x, (int)z)), ref matches);
+        }
+    }
+
+    private void AddTouching(in SpatialQuery query, OrderedMap<TKey, TRow> rows, ref List<(double, TRow)>? matches)
+    {
+        var (positionOf, radiusOf) = (PositionOf, Typed.RadiusOf);
+        foreach (var row in rows)
+        {
+            var shape = radiusOf is null ? query : query.Widened(radiusOf(row));
+            if (shape.Measure(positionOf(row)) is { } measure)
+                (matches ??= []).Add((measure, row));
+        }
+    }
+
     private List<(double Measure, TRow Row)> Matches(SpatialQuery query)
     {
-        var positionOf = Typed.PositionOf
-            ?? throw new InvalidOperationException(
-                $"Table {Typed.Name} has no positions: write [Cell] before a field or property of type Position."
-            );
+        var positionOf = PositionOf;
         var (cells, matches) = (query.CellsIn(Typed.IsFlat), new List<(double, TRow)>());
         foreach (var rows in cells.Count > Count ? [Rows] : cells.Except(CellRange.None).Select(InCell))
         {

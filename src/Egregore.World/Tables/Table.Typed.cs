@@ -19,6 +19,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     private readonly OrderedMap<TKey, TRow> _rows;
     private readonly TableIndex<TRow, TKey>[] _indexes;
     private readonly TableIndex<TRow, TKey, Cell>? _cells;
+    private readonly RadiusIndex<TRow, TKey>? _radii;
     private readonly TableIndex<TRow, TKey, PeerId>? _byOwner;
     private readonly TableIndex<TRow, TKey, PeerId>? _byNearPlayer;
     private readonly Func<TRow, TKey> _key;
@@ -38,6 +39,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         _cells = definition.CellOf is null
             ? null
             : new TableIndex<TRow, TKey, Cell>("", definition.CellOf, KeyCodec.For<Cell>(), definition.Codec);
+        _radii = definition.RadiusOf is null ? null : new RadiusIndex<TRow, TKey>(definition);
         _byOwner =
             definition.OwnerOf is null || ReferenceEquals(definition.OwnerOf, _key)
                 ? null
@@ -83,6 +85,8 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     internal TableDefinition<TRow, TKey> Typed { get; }
 
     internal TableIndex<TRow, TKey, Cell>? Cells => _cells;
+
+    internal RadiusIndex<TRow, TKey>? Radii => _radii;
 
     /// <summary>One row more than a reducer may read shows that it exceeds the bound.</summary>
     private int LoadedRowsMax => Database.Reads is null ? int.MaxValue : Database.SharedRowsMax + 1;
@@ -673,6 +677,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         row.Write(Database.Scratch.GetSpan(row.SizeMax));
         foreach (var index in AllIndexes)
             index.Probe(row);
+        _radii?.LevelOf(row);
         foreach (var ranking in Typed.Rankings)
         {
             KeyText(row);
@@ -750,6 +755,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
             index.Change(key, before, after);
         }
         _cells?.Change(key, before, after);
+        _radii?.Change(key, before, after);
         _byOwner?.Change(key, before, after);
         _byNearPlayer?.Change(key, before, after);
     }

@@ -242,6 +242,9 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     /// <summary>The position from which <see cref="CellOf"/> derives the cell; null if rows name their cell.</summary>
     internal Func<TRow, Position>? PositionOf { get; private set; }
 
+    /// <summary>A row's radius in units, 0 or more; null if rows are points.</summary>
+    internal Func<TRow, double>? RadiusOf { get; private set; }
+
     internal Func<TRow, PeerId>? OwnerOf { get; private set; }
 
     internal Func<TRow, PeerId>? NearPlayerOf { get; private set; }
@@ -274,7 +277,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
 
     /// <summary>
     /// Declares that indexing, comparing or encoding a row runs the game's own code, such as a computed property, which
-    /// then gets a budget for each row. Call it before <see cref="Index"/> and <c>Cell</c>.
+    /// then gets a budget for each row. Call it before <see cref="Index"/>, <c>Cell</c> and <see cref="Radius"/>.
     /// </summary>
     public TableDefinition<TRow, TKey> WithCustomCode()
     {
@@ -333,6 +336,16 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     {
         PositionOf = Metered(selector);
         return Cell(row => Egregore.Cell.Of(selector(row), IsFlat), source);
+    }
+
+    /// <summary>Gives each row a radius around its position, in units.</summary>
+    /// <param name="selector">A pure function of the row. NaN and negative values count as 0.</param>
+    public TableDefinition<TRow, TKey> Radius(Func<TRow, double> selector)
+    {
+        Open();
+        var metered = Metered(selector);
+        RadiusOf = row => metered(row) is > 0 and var radius ? radius : 0;
+        return this;
     }
 
     /// <summary>

@@ -36,6 +36,9 @@ internal sealed class TableIndex<TRow, TKey, TIndex>(
 
     public KeyCodec<TIndex> Codec { get; } = codec;
 
+    /// <summary>The rows of each value that has any, in no order.</summary>
+    public Dictionary<TIndex, OrderedMap<TKey, TRow>>.ValueCollection Buckets => _buckets.Values;
+
     public OrderedMap<TKey, TRow> Rows(TIndex value) => _buckets.TryGetValue(value, out var bucket) ? bucket : _none;
 
     public override void Probe(TRow row) => Rows(Selector(row));

@@ -232,6 +232,18 @@ public sealed class GameErrorTests
     [InlineData("cannot be quantized", "[Table] public partial record A([Key] int Id, [Precision(2)] long |X);")]
     [InlineData("remove [Private]", "[Table] public partial record A([Key, Private] int |Id);")]
     [InlineData("does nothing", "[Event] public partial record A([Private] int |X);")]
+    [InlineData("does nothing", "[Event] public partial record A([Radius] int |X);")]
+    [InlineData("needs a centre", "[Table] public partial record A([Key] int Id, [Radius] int |X);")]
+    [InlineData("needs a centre", "[Table] public partial record A([Key] int Id, [Cell] Cell At, [Radius] int |X);")]
+    [InlineData("one [Radius]", "[Table] public partial record A([Key] int I, [Cell] Position At, [Radius] bool |X);")]
+    [InlineData(
+        "one [Radius]",
+        "[Table] public partial record A([Key] int I, [Cell] Position At, [Radius] int X) { [Radius] int |Y => X; }"
+    )]
+    [InlineData(
+        "because it is [Radius]",
+        "[Table] public partial record A([Key] int Id, [Cell] Position At, [Radius, Private] int |X);"
+    )]
     public void An_invalid_way_of_replicating_is_refused(string says, string code) =>
         Check("EGGAME020", says, InGame(code));
 
