@@ -348,6 +348,7 @@ public sealed class Predictor
                 new Invocation(call.Reducer, call.Arguments, call.Sender)
                 {
                     Seed = call.Request.Request,
+                    PredictedTick = call.Request.Tick,
                     Avatars = states,
                 }
             );

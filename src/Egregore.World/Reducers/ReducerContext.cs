@@ -269,6 +269,15 @@ public sealed partial class ReducerContext
         return Db.RecordOrReplay(IsSimulated ? series : KeySeries.Server);
     }
 
+    /// <summary>Where the keys of the running call's spawns begin; 0 if no client predicts them.</summary>
+    internal int FirstSpawnKey { get; set; }
+
+    /// <summary>The first key to try for a new row that is drawn; 0 if it takes one from its table's counter.</summary>
+    internal static int TakeSpawnKey() =>
+        _s_current is { Running.IsPredicted: true, Db.Definition.IsRollback: false } context
+            ? context.Db.RecordOrReplay(context.FirstSpawnKey)
+            : 0;
+
     internal void Begin(
         PeerId sender,
         long worldTimeMs,

@@ -14,6 +14,9 @@ internal readonly record struct Invocation(ReducerDefinition? Reducer, object Ar
     /// <summary>Seeds <c>ctx.Random</c> in a simulation without <see cref="Simulation.Random"/>.</summary>
     public ulong Seed { get; init; }
 
+    /// <summary>The tick in which its client has predicted it, for <see cref="SpawnKeys"/>; 0 if none has.</summary>
+    public uint PredictedTick { get; init; }
+
     /// <summary>The players as an earlier run of the same call saw them; null for the simulation's own.</summary>
     public Avatars? Avatars { get; init; }
 }
@@ -47,6 +50,9 @@ internal interface ITransactionRunner
     void RunLoop(ReducerDefinition loop, long dueMs);
 
     void RunHook(ReducerCall call, PeerId player);
+
+    /// <summary>Runs one of the <see cref="SeatRules"/> for a seat.</summary>
+    void RunSeatRule(in SeatCall call);
 
     /// <summary>On the server: commits or undoes what the steps of controlled rows have already written.</summary>
     void CommitSteps(List<RowChange> changes) { }

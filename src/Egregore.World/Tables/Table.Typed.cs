@@ -119,7 +119,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     {
         if (Typed.HasAutoKey && Typed.Codec.Compare(_key(row), default) == 0)
         {
-            row = WithNextKey(row);
+            row = WithSpawnKey(row) ?? WithNextKey(row);
         }
         var key = _key(row = AsStored(row));
         var before = Find(key);
@@ -129,6 +129,20 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         }
         Write(key, before, row);
         return row;
+    }
+
+    /// <summary>Null if no client predicts the row's key.</summary>
+    private TRow? WithSpawnKey(TRow row)
+    {
+        var key = Typed.HasSpawns ? ReducerContext.TakeSpawnKey() : 0;
+        for (var attempt = 0; key != 0 && attempt < SpawnKeys.AttemptsMax; attempt++, key = SpawnKeys.Next(key))
+        {
+            var spawned = Typed.WithKey!(row, key);
+            if (!Contains(_key(spawned)))
+                return spawned;
+        }
+
+        return null;
     }
 
     private TRow WithNextKey(TRow row)

@@ -80,6 +80,9 @@ public abstract class TableDefinition
     /// </summary>
     public bool IsOnTimeline => !IsAtomic && (HasCells || SmoothFields.Count > 0);
 
+    /// <summary>Whether its rows are things in the world, whose identity matters more than the order of keys.</summary>
+    internal bool HasSpawns => !IsShared && (HasCells || SmoothFields.Count > 0 || IsControlled);
+
     /// <summary>By the schema's name of a field: the step to which clients get it rounded.</summary>
     internal Dictionary<string, double> Precisions { get; } = [];
 

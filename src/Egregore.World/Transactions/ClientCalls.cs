@@ -131,6 +131,7 @@ public sealed class ClientCalls
                 Session = state.Id,
                 Request = view.Request,
                 Author = state.Viewer,
+                PredictedTick = IsRecent(view.Tick) ? view.Tick : 0,
                 ArgumentBytes = view.Arguments,
             }
         );
@@ -159,6 +160,16 @@ public sealed class ClientCalls
         state.Viewer.IsAnswered |= answer.Transaction != 0;
         Send(state.Id, answer);
         return true;
+    }
+
+    /// <summary>A client that could claim any tick could give its rows any key.</summary>
+    private bool IsRecent(uint tick)
+    {
+        if (_transactor.Definition.Motion is not { } motion)
+            return false;
+        var clock = new MotionClock(motion.TickRateHz);
+        var errorTicks = (long)(int)(tick - (uint)clock.TickAt(_transactor.HostTimeMs));
+        return Math.Abs(errorTicks) <= clock.TickAt(SpawnKeys.TickErrorMsMax);
     }
 
     private void Charge(SessionState state)

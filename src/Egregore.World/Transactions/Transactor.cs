@@ -237,6 +237,7 @@ public sealed class Transactor
                 new Invocation(call.Reducer, call.Arguments, call.Sender)
                 {
                     Scheduled = call.Kind == RecordKind.Scheduled ? call.Scheduled : null,
+                    PredictedTick = call.PredictedTick,
                 }
             );
             if (call.Steps is { } steps)
@@ -337,6 +338,9 @@ internal readonly ref struct TransactionCall(
     public ulong Session { get; init; }
 
     public uint Request { get; init; }
+
+    /// <inheritdoc cref="Invocation.PredictedTick"/>
+    public uint PredictedTick { get; init; }
 
     /// <summary>The client that has caused it, and so shows its changes at once.</summary>
     public Viewer? Author { get; init; }
