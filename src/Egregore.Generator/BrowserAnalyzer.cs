@@ -280,7 +280,8 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
         symbol is IMethodSymbol method
         && Symbols.HasRules(method.ContainingType)
         && method.Parameters.FirstOrDefault()?.Type.Name == "ReducerContext"
-        && !HasFlag(method, "Predicted");
+        && !HasFlag(method, "Predicted")
+        && !SeatRuleReader.IsSeatRule(method);
 
     private static bool RunsInEachTick(ISymbol rule) => rule.Name == "OnTick" || Symbols.Find(rule, "Bot") is not null;
 
@@ -347,7 +348,9 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             is { Name: "Table" or "OrderedMap", ContainingNamespace.Name: "Egregore" };
 
     private static bool IsCalledByClients(ISymbol symbol) =>
-        HasFlag(symbol, "Predicted") || (Symbols.Find(symbol, "Query") ?? Symbols.Find(symbol, "Step")) is not null;
+        HasFlag(symbol, "Predicted")
+        || (Symbols.Find(symbol, "Query") ?? Symbols.Find(symbol, "Step")) is not null
+        || SeatRuleReader.IsSeatRule(symbol);
 
     private static bool IsInternal(ISymbol symbol) => HasFlag(symbol, "Internal") || HasFlag(symbol, "Webhook");
 

@@ -221,6 +221,8 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         };
         if (Settings.SpectatorsMax > 0)
             Transactor.Replicator.CameraOf = peer => Sessions.Find(peer)?.Seat.Camera;
+        Transactor.Replicator.PredictingSessionOf = seat =>
+            Sessions.Find(seat)?.Device is { } device && _parts.Motion.Inputs.HasPredictor(device) ? device.Id : 0;
 
         // The loop does not run yet, so nothing could try again later.
         _parts.Shared?.MayBlock = true;

@@ -17,6 +17,7 @@ public sealed class WorldBuilder
     private readonly List<EventDefinition> _events = [];
     private readonly List<(string Name, string Kind, string Owner)> _names = [];
     private readonly List<ReducerDefinition> _stepRules = [];
+    private readonly List<SeatRule> _seatRules = [];
     private readonly Dictionary<string, Action> _clientKernels = [];
     private string[] _removedTables = [];
     private IMotionRules? _motion;
@@ -174,6 +175,27 @@ public sealed class WorldBuilder
             typeof(TInput)
         );
     }
+
+    /// <summary>Registers a rule that runs for each seat after its step.</summary>
+    /// <param name="method">The game's method, as in <c>Weapons.Shoot</c>.</param>
+    /// <param name="body">Gets the seat's input.</param>
+    public void AfterStep<TInput>(string method, Action<ReducerContext, TInput> body)
+        where TInput : unmanaged
+    {
+        var reducer = new LifecycleReducer(SeatRuleName(method), ctx => body(ctx, ctx.Input<TInput>(ctx.Sender)!.Value));
+        _seatRules.Add(new AfterStepRule(method, typeof(TInput)) { Reducer = Add(reducer).Predicted() });
+    }
+
+    /// <summary>Registers a rule that runs when a seat's row touches another row.</summary>
+    /// <param name="method">The game's method, as in <c>Food.Eat</c>.</param>
+    /// <param name="radius">What is added to the radii of the rows, in units.</param>
+    /// <param name="body">Gets the seat's row, and the other one.</param>
+    public void Touch<TOwn, TOther>(string method, double radius, Action<ReducerContext, TOwn, TOther> body) =>
+        AddTouch(method, typeof(TOwn), typeof(TOther), radius, (ctx, own, row) => body(ctx, (TOwn)own!, (TOther)row));
+
+    /// <summary>The same for the seat's own position.</summary>
+    public void Touch<TOther>(string method, double radius, Action<ReducerContext, TOther> body) =>
+        AddTouch(method, own: null, typeof(TOther), radius, (ctx, _, row) => body(ctx, (TOther)row));
 
     /// <summary>Registers an event, which reducers can then emit.</summary>
     /// <param name="name">Lower-case letters, digits, <c>-</c> and <c>_</c>, at most 48.</param>
@@ -333,6 +355,7 @@ public sealed class WorldBuilder
                 throw new ArgumentException($"Teams see the table {table.Name}: override TeamOf in the game.");
             }
         }
+        CompleteSeatRules();
         return new WorldDefinition(name, version, [.. _tables], [.. _reducers], Scheduled, _motion, Options)
         {
             Queries = [.. _queries],
@@ -348,12 +371,36 @@ public sealed class WorldBuilder
             TeamOf = TeamOf,
             Triggers = Triggers,
             Bot = BotRule,
+            SeatRules = [.. _seatRules],
             Budget = Budget,
             RemovedTables = _removedTables,
             Modules = Modules,
             StepRules = [.. _stepRules],
             ClientKernels = _clientKernels,
         };
+    }
+
+    /// <summary>The number keeps overloads apart.</summary>
+    private string SeatRuleName(string method) => $"${method}#{_seatRules.Count}";
+
+    private void AddTouch(string method, Type? own, Type other, double radius, Action<ReducerContext, object?, object> body)
+    {
+        var rule = new TouchRule(method, own, other, radius, body);
+        rule.Reducer = SystemReducer<TouchedRows>(SeatRuleName(method), Run).Predicted();
+        _seatRules.Add(rule);
+
+        byte[]? Run(ReducerContext ctx, TouchedRows keys)
+        {
+            rule.Run(ctx, keys);
+            return null;
+        }
+    }
+
+    private void CompleteSeatRules()
+    {
+        if (_seatRules.Count > 0 && IsStill)
+            throw new ArgumentException("[Touch] and [AfterStep] run in the ticks of a motion: override Game.Motion.");
+        _seatRules.ForEach(rule => rule.Complete(_tables, _motion!));
     }
 
     private void CheckControl(TableDefinition table)

@@ -126,6 +126,8 @@ public sealed class WorldDefinition
     /// <summary>Null in a game without bots.</summary>
     internal BotRule? Bot { get; init; }
 
+    internal SeatRule[] SeatRules { get; init; } = [];
+
     /// <summary>Null in a game without areas.</summary>
     internal AreaTriggers? Triggers { get; init; }
 
@@ -203,6 +205,7 @@ public sealed class WorldDefinition
             TeamOf = TeamOf,
             Triggers = Triggers,
             Bot = Bot,
+            SeatRules = SeatRules,
             Budget = Budget,
             RemovedTables = RemovedTables,
             Modules = Modules,

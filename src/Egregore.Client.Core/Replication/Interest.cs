@@ -132,7 +132,7 @@ internal sealed class Interest(
     /// <summary>With lag compensation, the rows of others are drawn in the past, where shots are tested.</summary>
     private void PredictLinked()
     {
-        if (context.Cache.Predictor is not { HasRows: true } predictor || context.Motion.RewindMs > 0)
+        if (context.Cache.Predictor is not { HasSteps: true } predictor || context.Motion.RewindMs > 0)
             return;
         _linked.Clear();
         foreach (var neighbour in neighbours.All)

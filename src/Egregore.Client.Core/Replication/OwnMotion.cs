@@ -111,7 +111,7 @@ public sealed class OwnMotion
     public void Sample(long nowMs, ReadOnlySpan<byte> input)
     {
         _latch.Sample(_quantizer.Apply(input));
-        if (nowMs >= _deadlineMs || _prediction.FinalTick >= Tick)
+        if (nowMs >= _deadlineMs || _prediction.FinalTick >= Tick || _prediction.RuledTick == Tick)
             return;
         _latch.Next(InputAt(Tick));
         if (!HasInputChanged)

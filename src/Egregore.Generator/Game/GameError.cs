@@ -39,6 +39,7 @@ internal sealed class GameErrorKind(string id, string title)
     public static readonly GameErrorKind Step = new("EGGAME036", "An invalid controlled table or step");
     public static readonly GameErrorKind Room = new("EGGAME040", "A method that cannot create or describe a room");
     public static readonly GameErrorKind Bot = new("EGGAME037", "A method that cannot play bots");
+    public static readonly GameErrorKind SeatRule = new("EGGAME038", "An invalid [Touch] or [AfterStep] method");
     public static readonly GameErrorKind Register = new("EGGAME041", "A method that only the build may write");
     public static readonly GameErrorKind Scope = new("EGGAME073", "A table that cannot be shared");
     public static readonly GameErrorKind Ranked = new("EGGAME074", "A field that cannot be ranked");

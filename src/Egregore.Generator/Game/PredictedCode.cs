@@ -66,7 +66,8 @@ internal sealed class PredictedCode
         Symbols.IsGame(symbol as INamedTypeSymbol)
         || symbol is { IsOverride: true, Name: "Motion" or "Netcode" }
         || BrowserAnalyzer.HasFlag(symbol, "Predicted")
-        || Symbols.Find(symbol, "Step") is not null;
+        || Symbols.Find(symbol, "Step") is not null
+        || SeatRuleReader.IsSeatRule(symbol);
 
     private static bool IsSimulated(ISymbol symbol) =>
         symbol is { IsOverride: true, Name: "Systems" or "Modules" or "Areas" }

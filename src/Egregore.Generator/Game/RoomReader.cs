@@ -47,6 +47,7 @@ internal sealed class RoomReader(DeclarationContext context)
                 ? ReadMatch([.. methods.Where(method => method.Name == "OnMatch")], creators.FirstOrDefault())
                 : null,
             .. methods.Where(method => Find(method, "Bot") is not null).Select(ReadBot),
+            .. methods.Where(SeatRuleReader.IsSeatRule).Select(method => SeatRuleReader.Read(context, method)),
         ];
         return new ValueList<string>(statements.OfType<string>());
     }

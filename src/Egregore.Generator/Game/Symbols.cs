@@ -24,6 +24,8 @@ internal static class Symbols
         "Migration",
         "Data",
         "Bot",
+        "Touch",
+        "AfterStep",
     ];
 
     /// <summary>Whether a class is a game that the server can instantiate.</summary>

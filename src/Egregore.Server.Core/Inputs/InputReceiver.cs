@@ -35,6 +35,10 @@ internal sealed class InputReceiver(
     /// <summary>Whether a session's device runs whole ticks, or will once it has loaded the rules.</summary>
     public bool HasReplica(Session session) => settings.IsRollback && session.Prediction == PredictionLevel.Full;
 
+    /// <summary>Whether a session's device predicts its own seats on top of the server's rows.</summary>
+    public bool HasPredictor(Session session) =>
+        session is { IsThin: false, IsSpectator: false, Prediction: not PredictionLevel.None } && !HasReplica(session);
+
     /// <summary>Awaits the inputs of a session's new connection.</summary>
     /// <param name="session">A session with an avatar.</param>
     /// <param name="catchUpFromMs">

@@ -309,7 +309,12 @@ public sealed class ClientCache
             Seen = seen.IsDefault ? [] : seen,
             Seat = seat,
         };
-        var action = new PendingCall(request, definition, _self.LocalSeat(seat)) { WorldTimeMs = worldTimeMs };
+        var action = new PendingCall(request, definition, _self.LocalSeat(seat))
+        {
+            WorldTimeMs = worldTimeMs,
+            Tick = tick,
+            Seed = request.Request,
+        };
         _pending.Add(action);
         _replica?.AddCall(request, MotionClock.Expand(tick, _replica.Tick));
         if (Predictor.IsOn && definition.IsPredicted)
@@ -501,6 +506,8 @@ public sealed class ClientCache
             done = _pending.FindAll(action => action.Transaction != 0 && action.Transaction <= Transaction);
             _pending.RemoveAll(done.Contains);
         }
+        if (header.ConfirmedTick is { } tick)
+            Predictor.ConfirmRules(tick);
         Predictor.Redo(header.TimeMs);
         RaiseChanges(header.TimeMs == 0 ? default : new(ChangeKind.Delayed, header.TimeMs), isCorrection: true);
         done?.ForEach(action => RaiseSettled(action.Result!));

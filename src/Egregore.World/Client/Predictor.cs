@@ -4,8 +4,8 @@ using Egregore.Protocol;
 namespace Egregore.World.Client;
 
 /// <summary>
-/// Client-side prediction in a replicated world. Its scope is the local seats with their controlled rows and their
-/// pending calls, and the rows of linked neighbours.
+/// Client-side prediction in a replicated world. Its scope is the local seats with their controlled rows, their seat
+/// rules and their pending calls, and the rows of linked neighbours.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -16,19 +16,35 @@ namespace Egregore.World.Client;
 /// A local seat's rows are not, since deltas may be rounded or late. They change only by its steps and calls, until the
 /// server finds a wrong checksum and sends the exact ones to <see cref="Reconcile"/>.
 /// </para>
+/// <para>
+/// A call is repeated until its transaction has arrived, and a seat rule until a delta confirms its tick.
+/// </para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Predictor
+public sealed class Predictor : ISeatRuleRunner
 {
+    // If a target has moved, the server sees the same touch a few ticks later. The row must not flash up in between.
+    private const int DeletedMsMin = 150;
+
+    // Without deltas, as in an outage, the oldest touches are undone.
+    private const int RulesMax = 256;
+
     private readonly ClientCache _cache;
     private readonly Simulation _simulation;
     private readonly List<PendingCall> _calls;
+    private readonly List<PredictedRule> _rules = [];
+    private readonly List<PredictedRun> _runs = [];
+    private readonly List<ControlledRow> _rowsBeforeRun = [];
     private readonly Avatars _statesAtCall;
 
     // Each table as the server has sent it, while predictions cover it.
     private readonly object?[] _confirmed;
     private long _confirmedMs;
     private long _linkedTick;
+    private long _lastOrder;
+
+    // Rules run many times a second, so only their first failure is reported.
+    private bool _hasRuleFailed;
 
     internal Predictor(ClientCache cache, List<PendingCall> calls)
     {
@@ -59,6 +75,7 @@ public sealed class Predictor
                 return;
             Undo();
             Linked.Clear();
+            _rules.Clear();
             foreach (var seat in Seats)
             {
                 seat.Rows.Clear();
@@ -74,12 +91,19 @@ public sealed class Predictor
         }
     } = true;
 
-    /// <summary>Whether there are controlled rows to predict.</summary>
-    public bool HasRows => Steps is not null;
+    /// <summary>Whether a step can change rows.</summary>
+    public bool HasRows => HasSteps || Rules is not null;
+
+    /// <summary>Whether seats control rows. Otherwise there is nothing to predict of a neighbour.</summary>
+    public bool HasSteps => Steps is not null;
 
     private Database Db => _simulation.Db;
 
     private RowSteps? Steps => IsOn ? _simulation.Rows : null;
+
+    private SeatRules? Rules => IsOn ? _simulation.SeatRules : null;
+
+    private MotionClock Clock => new(Db.Definition.Motion!.TickRateHz);
 
     /// <summary>Predicts a seat's next tick, or its newest again. Returns whether anything has moved.</summary>
     public bool Step(PredictedSeat seat, long tick, bool isRepeat = false)
@@ -101,8 +125,14 @@ public sealed class Predictor
             steps.Follow(seat.Rows, next);
         }
 
+        if (Rules is { } rules)
+        {
+            _simulation.Avatars.Set(seat.Id, next);
+            rules.Run(seat.Id, tick, new(Db.Definition.Motion!.Position(seat.Before), seat.RowsBefore), this);
+        }
+
         seat.Stepped?.Invoke(tick);
-        return hasMoved || !next.AsSpan().SequenceEqual(seat.Before);
+        return hasMoved || seat.RuledTick == tick || !next.AsSpan().SequenceEqual(seat.Before);
     }
 
     /// <summary>Steps the rows of the linked neighbours up to a tick.</summary>
@@ -122,8 +152,8 @@ public sealed class Predictor
     {
         if (!Linked.Exists(static seat => seat.IsStale))
             return;
-        // A call may have written their rows since.
-        if (_calls.Exists(static call => call.Changes.Count > 0))
+        // A call or a rule may have written their rows since.
+        if (_rules.Count > 0 || _calls.Exists(static call => call.Changes.Count > 0))
         {
             Repeat();
             return;
@@ -163,6 +193,8 @@ public sealed class Predictor
         seat.Rows.Clear();
         Steps?.Read(ref reader, seat.Rows);
         later.ForEach(static call => call.States = null);
+        _rules.RemoveAll(rule => rule.Sender == seat.Id && MotionClock.Expand(rule.Tick, tick) > tick);
+        seat.RuledTick = Math.Min(seat.RuledTick, tick);
         Undo();
         Redo();
         seat.Stepped?.Invoke(tick);
@@ -192,6 +224,46 @@ public sealed class Predictor
             (call.Request, seat.WasMoved) = (call.Request with { Checksum = seat.Checksum }, true);
     }
 
+    void ISeatRuleRunner.RunSeatRule(in SeatCall call)
+    {
+        var seat = FindSeat(call.Seat)!;
+        var rule = new PredictedRule(call.Reducer, call.Seat)
+        {
+            Arguments = call.Arguments,
+            WorldTimeMs = Clock.TimeOf(call.Tick),
+            Tick = (uint)call.Tick,
+            Seed = (uint)call.Tick,
+            HasFailed = _hasRuleFailed,
+        };
+        RunFirst(rule, seat);
+        _hasRuleFailed = rule.HasFailed;
+        if (rule.Changes.Count > 0 || _simulation.Context.FindMove(seat.Id) is not null)
+            seat.RuledTick = call.Tick;
+        if (rule.Changes.Count == 0)
+            return;
+        rule.Deletions = rule.Changes.FindAll(static change =>
+            change.After is null && change.Table.FindBytes(change.Table.KeyBytes(change.Before!)) is null
+        );
+        if (_rules.Count == RulesMax)
+            _rules.RemoveAt(0);
+        _rules.Add(rule);
+    }
+
+    /// <summary>Stops repeating the seat rules that the server's rows now include.</summary>
+    /// <param name="lowBits">Those of the last such tick.</param>
+    internal void ConfirmRules(ushort lowBits)
+    {
+        var deletedTicks = Clock.TickAt(DeletedMsMin);
+        for (var i = _rules.Count - 1; i >= 0; i--)
+        {
+            var ticksAgo = (short)(lowBits - _rules[i].Tick);
+            if (ticksAgo >= 0)
+                _rules[i].Arguments = null;
+            if (ticksAgo >= (_rules[i].Deletions.Count == 0 ? 0 : deletedTicks))
+                _rules.RemoveAt(i);
+        }
+    }
+
     /// <summary>Returns the tables to the server's rows.</summary>
     internal void Undo()
     {
@@ -212,14 +284,16 @@ public sealed class Predictor
     internal void Redo(long confirmedMs = 0)
     {
         Invariant.Check(_confirmed[0] is null);
-        foreach (var call in _calls)
+        _runs.Clear();
+        _runs.AddRange(_calls);
+        _runs.AddRange(_rules);
+        _runs.Sort(static (left, right) => left.Order.CompareTo(right.Order));
+        foreach (var run in _runs)
         {
-            if (call.States is null)
-                continue;
-            // The seat has moved on since, but the call sees it as it was.
-            _statesAtCall.Load(call.States);
-            Show(call.Rows);
-            TryRun(call, _statesAtCall);
+            if (run is PredictedRule rule)
+                RunAgain(rule);
+            else if (run.States is not null)
+                RunAgain(run);
         }
 
         if (Steps is null)
@@ -261,7 +335,7 @@ public sealed class Predictor
         seat.MovedTick = null;
         seat.Confirmed.Clear();
         seat.Confirmed.AddRange(Steps!.Of(seat.Id));
-        StepLinked(seat, new MotionClock(Db.Definition.Motion!.TickRateHz).TickAt(_confirmedMs));
+        StepLinked(seat, Clock.TickAt(_confirmedMs));
     }
 
     private void StepLinked(LinkedSeat seat, long from)
@@ -301,9 +375,44 @@ public sealed class Predictor
         }
     }
 
-    /// <summary>Runs a call between two steps of its seat, which keeps what the call does to it.</summary>
-    private void RunFirst(PendingCall call, PredictedSeat? seat)
+    /// <summary>The seat has moved on since, but the run sees it as it was.</summary>
+    private void RunAgain(PredictedRun run)
     {
+        _statesAtCall.Load(run.States);
+        Show(run.Rows);
+        TryRun(run, _statesAtCall);
+    }
+
+    private void RunAgain(PredictedRule rule)
+    {
+        Cover();
+        if (rule.Arguments is not null)
+        {
+            CopyRowsOf(rule.Sender, _rowsBeforeRun);
+            RunAgain((PredictedRun)rule);
+            // The seat itself knows which of its rows exist by now.
+            foreach (var one in Steps?.Of(rule.Sender) ?? [])
+            {
+                if (!_rowsBeforeRun.Exists(had => had.Table == one.Table && one.Table.HaveSameKey(had.Row, one.Row)))
+                    one.Table.Drop(one.Row);
+            }
+        }
+
+        foreach (var (table, before, _) in rule.Deletions)
+            table.Drop(before!);
+    }
+
+    private void CopyRowsOf(PeerId seat, List<ControlledRow> rows)
+    {
+        rows.Clear();
+        if (Steps is { } steps)
+            rows.AddRange(steps.Of(seat));
+    }
+
+    /// <summary>Runs a call between two steps of its seat, which keeps what the call does to it.</summary>
+    private void RunFirst(PredictedRun call, PredictedSeat? seat)
+    {
+        call.Order = ++_lastOrder;
         call.Rows.Clear();
         if (seat is not null)
         {
@@ -318,7 +427,7 @@ public sealed class Predictor
         ShowSeats();
     }
 
-    private void KeepEffects(PendingCall call, PredictedSeat seat)
+    private void KeepEffects(PredictedRun call, PredictedSeat seat)
     {
         if (_simulation.Context.FindMove(seat.Id) is { } move)
         {
@@ -335,7 +444,7 @@ public sealed class Predictor
         }
     }
 
-    private bool TryRun(PendingCall call, Avatars? states)
+    private bool TryRun(PredictedRun call, Avatars? states)
     {
         call.Changes.Clear();
         if (call.Arguments is null)
@@ -347,8 +456,8 @@ public sealed class Predictor
             _simulation.Begin(
                 new Invocation(call.Reducer, call.Arguments, call.Sender)
                 {
-                    Seed = call.Request.Request,
-                    PredictedTick = call.Request.Tick,
+                    Seed = call.Seed,
+                    PredictedTick = call.Tick,
                     Avatars = states,
                 }
             );
@@ -366,7 +475,7 @@ public sealed class Predictor
             if (exception is not ReducerRejectedException && !call.HasFailed)
             {
                 call.HasFailed = true;
-                _cache.PredictionFailed?.Invoke(call.Reducer.Name, exception);
+                _cache.PredictionFailed?.Invoke(call.Reducer.Title, exception);
             }
 
             return false;

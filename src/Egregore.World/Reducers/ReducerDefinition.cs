@@ -24,7 +24,10 @@ public abstract class ReducerDefinition
     public bool IsInternal { get; private protected set; }
 
     /// <summary>Its name in messages to the game's developer.</summary>
-    internal string Title => Name == EngineNames.Tick ? "OnTick" : Name;
+    internal string Title =>
+        Name == EngineNames.Tick ? "OnTick"
+        : Name.IndexOf('#') is > 0 and var end ? Name[1..end]
+        : Name;
 
     /// <summary>Whether spectators may call it too.</summary>
     public bool IsForSpectators { get; private set; }

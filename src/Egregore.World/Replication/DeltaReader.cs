@@ -13,9 +13,15 @@ internal readonly record struct DeltaHeader(bool IsReset, uint Ack, ulong Transa
 {
     private const int ResetFlag = 1;
     private const int CountFlag = 2;
+    private const int TickFlag = 4;
 
     /// <summary>Whether it has the number 1. Datagrams name reliable deltas by their numbers.</summary>
     public bool StartsCount { get; init; }
+
+    /// <summary>
+    /// The low bits of the last tick whose seat rules it includes; null unless the client predicts such rules.
+    /// </summary>
+    public ushort? ConfirmedTick { get; init; }
 
     /// <summary>The number of its datagram; 0 on the socket.</summary>
     public uint Datagram { get; init; }
@@ -29,6 +35,7 @@ internal readonly record struct DeltaHeader(bool IsReset, uint Ack, ulong Transa
         return new((flags & ResetFlag) != 0, (uint)reader.Varint(), reader.Varint(), (long)reader.Varint())
         {
             StartsCount = (flags & CountFlag) != 0,
+            ConfirmedTick = (flags & TickFlag) != 0 ? (ushort)reader.UInt16() : null,
         };
     }
 
@@ -44,10 +51,12 @@ internal readonly record struct DeltaHeader(bool IsReset, uint Ack, ulong Transa
 
     public void Write(PartWriter writer)
     {
-        writer.Byte((IsReset ? ResetFlag : 0) | (StartsCount ? CountFlag : 0));
+        writer.Byte((IsReset ? ResetFlag : 0) | (StartsCount ? CountFlag : 0) | (ConfirmedTick is null ? 0 : TickFlag));
         writer.Varint(Ack);
         writer.Varint(Transaction);
         writer.Varint((ulong)TimeMs);
+        if (ConfirmedTick is { } tick)
+            writer.UInt16(tick);
     }
 }
 
@@ -106,7 +115,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         if (header.StartsCount || (Delta > 0 && header.Datagram == 0))
             Delta++;
         _forwarded.Clear();
-        (header with { StartsCount = false }).Write(_forwarded);
+        (header with { StartsCount = false, ConfirmedTick = null }).Write(_forwarded);
         var headerBytes = _forwarded.Length;
         var (isValid, rows) = (true, 0);
         while (isValid && !reader.IsEnd)

@@ -379,7 +379,12 @@ internal sealed class Publisher : ITableVisitor<Feed>
         viewer.Budget?.Changes.Charge(viewer.IsReset ? 0 : (int)Math.Clamp(bytes - loadedBytes, 0, int.MaxValue));
         var ack = viewer.Window?.Add(bytes, nowMs) ?? 0;
         if (_sections.Length > 0 || ack != 0 || viewer.IsAnswered || viewer.IsReset)
-            SendMessage(viewer, new(viewer.IsReset, ack, transaction, isTimed && !viewer.IsReset ? Timeline.TimeMs : 0));
+        {
+            var timeMs = isTimed && !viewer.IsReset ? Timeline.TimeMs : 0;
+            SendMessage(viewer, new(viewer.IsReset, ack, transaction, timeMs) { ConfirmedTick = viewer.ConfirmedTick });
+            viewer.SentMs = nowMs;
+        }
+
         foreach (var (message, timing) in viewer.Events)
             Output.SendEvent(viewer.Session, timing, message);
         viewer.Events.Clear();

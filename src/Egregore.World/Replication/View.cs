@@ -365,6 +365,15 @@ internal sealed class Viewer(ulong session, PeerId player)
     /// <summary>The transaction of the last delta.</summary>
     public ulong SentTransaction { get; set; }
 
+    /// <summary>When the last delta was sent, on the host's clock.</summary>
+    public long SentMs { get; set; }
+
+    /// <summary>The seat rules that its client has predicted, until they are durable.</summary>
+    public Queue<(ulong Transaction, uint Tick)> RuleTicks => field ??= new();
+
+    /// <inheritdoc cref="DeltaHeader.ConfirmedTick"/>
+    public ushort? ConfirmedTick { get; set; }
+
     /// <summary>Null for no limit.</summary>
     public RowBudget? Budget { get; set; }
 

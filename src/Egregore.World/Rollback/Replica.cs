@@ -366,6 +366,8 @@ public sealed class Replica : ITransactionRunner
 
     void ITransactionRunner.RunHook(ReducerCall call, PeerId player) => Run(call.Reducer, call.Arguments.Span, player);
 
+    void ISeatRuleRunner.RunSeatRule(in SeatCall call) => Run(call.Reducer, call.Arguments, call.Seat);
+
     private ref TickInfo InfoOf(long tick) => ref _ticks[tick & InputHistory.TicksMax];
 
     private InputHistory.Slot? SlotOf(PeerId player) => (InputHistory.Slot?)_simulation.Avatars.Get(player)?.Inputs;

@@ -288,6 +288,13 @@ internal sealed class TickRecorder : ITransactionRunner
         _isStepSimulated &= _wasSimulated;
     }
 
+    void ISeatRuleRunner.RunSeatRule(in SeatCall call)
+    {
+        _wasSimulated = false;
+        _host.RunSeatRule(call);
+        _isStepSimulated &= _wasSimulated;
+    }
+
     void ITransactionRunner.CommitSteps(List<RowChange> changes)
     {
         _wasSimulated = false;

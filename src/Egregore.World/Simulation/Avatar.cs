@@ -57,6 +57,12 @@ internal sealed class Avatar(PeerId id, int stateBytes)
     /// <summary>For each of the game's areas, whether it is inside. Null before its first step.</summary>
     public bool[]? IsInside { get; set; }
 
+    /// <summary>Where its last step began, until the game's <see cref="SeatRules"/> have run for that step.</summary>
+    public StepStart? StepStart { get; set; }
+
+    /// <summary>The list for <see cref="StepStart"/>.</summary>
+    public List<ControlledRow> RowsBefore => field ??= [];
+
     /// <summary>Counts its teleports, so that clients need not infer them from the distance.</summary>
     public byte Teleports { get; set; }
 

@@ -35,7 +35,7 @@ internal interface ICallRandom
 /// Runs the transactions that a <see cref="Simulation"/> starts by itself, and decides what else they need. The server
 /// journals and throttles them.
 /// </summary>
-internal interface ITransactionRunner
+internal interface ITransactionRunner : ISeatRuleRunner
 {
     /// <summary>Whether game loops and <c>OnTick</c> run now.</summary>
     bool RunsLoops { get; }
@@ -50,9 +50,6 @@ internal interface ITransactionRunner
     void RunLoop(ReducerDefinition loop, long dueMs);
 
     void RunHook(ReducerCall call, PeerId player);
-
-    /// <summary>Runs one of the <see cref="SeatRules"/> for a seat.</summary>
-    void RunSeatRule(in SeatCall call);
 
     /// <summary>On the server: commits or undoes what the steps of controlled rows have already written.</summary>
     void CommitSteps(List<RowChange> changes) { }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Egregore.Protocol;
 using Egregore.World.Journal;
@@ -20,6 +21,7 @@ namespace Egregore.World;
 /// <item>the players' reducer calls, which therefore see the positions that their senders predicted;</item>
 /// <item>in a rollback room, the modules' step rules, such as physics;</item>
 /// <item>one step of each avatar and of the rows that it controls, with one input;</item>
+/// <item>each seat's <c>[AfterStep]</c> methods and touches;</item>
 /// <item><c>OnEnter</c> and <c>OnExit</c>, in the order of the crossings within the step;</item>
 /// <item>the game's <c>OnTick</c>, except in a rollback room without players.</item>
 /// </list>
@@ -54,6 +56,8 @@ public sealed class Simulation : ISimulationState
         _next = new byte[_motion?.StateSizeBytes ?? 0];
         if (db.Definition.AllTables.Any(static table => table.IsControlled))
             Rows = new RowSteps(this) { Changes = server is null ? null : [] };
+        if (db.Definition.SeatRules.Length > 0)
+            SeatRules = new SeatRules(this);
     }
 
     /// <summary>The tables.</summary>
@@ -101,6 +105,9 @@ public sealed class Simulation : ISimulationState
 
     /// <summary>Null in a game without controlled rows.</summary>
     internal RowSteps? Rows { get; }
+
+    /// <summary>Null in a game without such rules.</summary>
+    internal SeatRules? SeatRules { get; }
 
     internal Timers Timers => field ??= new Timers(this, _server?.LoopCatchUpMsMax ?? 0);
 
@@ -191,13 +198,15 @@ public sealed class Simulation : ISimulationState
             if (Avatars.All[i] is not { IsPresent: true } avatar || !TryReadInput(avatar, tick))
                 continue;
             InputRead?.Invoke(avatar, tick, _input);
-            StepAvatar(avatar, tick, _input, findsCrossings: true);
+            StepAvatar(avatar, tick, _input, firesTriggers: true);
         }
 
         if (!isEmpty)
             Rows?.StepUnseated(tick);
         CommitSteps(host);
         Tick = tick;
+        for (var i = 0; SeatRules is not null && i < Avatars.All.Count; i++)
+            RunSeatRules(Avatars.All[i], tick, host);
         FireCrossings(tick, host);
         if (TickRule is { } rule && !isPaused && host.RunsLoops)
             host.RunLoop(rule, WorldTimeMs);
@@ -217,7 +226,7 @@ public sealed class Simulation : ISimulationState
     /// <param name="tick">A tick that has run.</param>
     /// <param name="input">The player's input for it.</param>
     /// <param name="host">Runs its transactions.</param>
-    /// <param name="firesTriggers">Whether <c>OnEnter</c> and <c>OnExit</c> run.</param>
+    /// <param name="firesTriggers">Whether its seat rules, <c>OnEnter</c> and <c>OnExit</c> run.</param>
     internal void CatchUp(
         Avatar avatar,
         long tick,
@@ -229,6 +238,7 @@ public sealed class Simulation : ISimulationState
         Invariant.Check(tick <= Tick);
         StepAvatar(avatar, tick, input, firesTriggers);
         CommitSteps(host);
+        RunSeatRules(avatar, tick, host);
         if (firesTriggers)
             FireCrossings(tick, host);
         else
@@ -369,15 +379,17 @@ public sealed class Simulation : ISimulationState
         return true;
     }
 
-    private void StepAvatar(Avatar avatar, long tick, ReadOnlySpan<byte> input, bool findsCrossings)
+    private void StepAvatar(Avatar avatar, long tick, ReadOnlySpan<byte> input, bool firesTriggers)
     {
         Steps++;
         var clock = avatar.IsBot || _server is null ? null : Db.Meter.Clock;
         var started = clock?.GetTimestamp() ?? 0;
         var rows = Rows?.Of(avatar.Id);
         Rows?.FollowJump(rows!, avatar);
-        var triggers = findsCrossings ? Db.Definition.Triggers : null;
+        var triggers = firesTriggers ? Db.Definition.Triggers : null;
         var from = triggers is null ? default : _motion!.Position(avatar.State);
+        if (firesTriggers && SeatRules is not null)
+            NoteStepStart(avatar, rows);
         StepBody(avatar, tick, input);
         // The motion has normalized the input at the end of the state.
         if (Rows?.Step(rows!, avatar.Id, tick, avatar.State.AsSpan(^input.Length)) == true)
@@ -387,6 +399,26 @@ public sealed class Simulation : ISimulationState
         avatar.Work += clock?.GetElapsedTime(started) ?? default;
         if (triggers is not null)
             (_crossings ??= new(triggers)).Find(avatar, from, _motion!.Position(avatar.State));
+    }
+
+    private void NoteStepStart(Avatar avatar, List<ControlledRow>? rows)
+    {
+        avatar.RowsBefore.Clear();
+        avatar.RowsBefore.AddRange(CollectionsMarshal.AsSpan(rows));
+        avatar.StepStart = new(_motion!.Position(avatar.State), avatar.RowsBefore);
+    }
+
+    private void RunSeatRules(Avatar avatar, long tick, ITransactionRunner host)
+    {
+        if (avatar.StepStart is not { } start)
+            return;
+        avatar.StepStart = null;
+        var clock = avatar.IsBot || _server is null ? null : Db.Meter.Clock;
+        var started = clock?.GetTimestamp() ?? 0;
+        // An earlier seat's rule may have removed this one.
+        if (avatar.IsPresent)
+            SeatRules!.Run(avatar.Id, tick, start, host);
+        avatar.Work += clock?.GetElapsedTime(started) ?? default;
     }
 
     private void StepBody(Avatar avatar, long tick, ReadOnlySpan<byte> input)

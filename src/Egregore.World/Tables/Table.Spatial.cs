@@ -92,6 +92,11 @@ public sealed partial class Table<TRow, TKey>
         return matches.ConvertAll(static match => match.Row);
     }
 
+    internal override double RadiusOf(object row) => Typed.RadiusOf?.Invoke((TRow)row) ?? 0;
+
+    internal override IReadOnlyList<object> RowsTouching(Position from, Position to, double radius) =>
+        Touching(from, to, radius);
+
     private Func<TRow, Position> PositionOf =>
         Typed.PositionOf
         ?? throw new InvalidOperationException(

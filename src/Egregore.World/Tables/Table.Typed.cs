@@ -427,6 +427,9 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public override IEnumerable<object> RowsIn(Cell cell) => _cells is null ? [] : Lookup(_cells, cell);
 
+    internal override object? FindByKey(ReadOnlySpan<byte> key) =>
+        Typed.Codec.TryRead(key, out var value) ? Find(value) : null;
+
     internal override byte[] KeyBytes(object row) => Typed.Codec.ToArray(_key((TRow)row));
 
     internal override int KeyHash(object row) => _key((TRow)row).GetHashCode();

@@ -132,6 +132,15 @@ public abstract class Table
     /// <summary>The row of an encoded key, or null.</summary>
     public abstract object? FindBytes(ReadOnlySpan<byte> key);
 
+    /// <summary>Like <see cref="FindBytes"/>, but as a reducer's read, which the journal records.</summary>
+    internal abstract object? FindByKey(ReadOnlySpan<byte> key);
+
+    /// <summary>A row's radius in units; 0 if the table has none.</summary>
+    internal abstract double RadiusOf(object row);
+
+    /// <summary>The rows that a circle touches on its way.</summary>
+    internal abstract IReadOnlyList<object> RowsTouching(Position from, Position to, double radius);
+
     /// <summary>The cell of a row; null if this table has no cells.</summary>
     public abstract Cell? CellOf(object row);
 

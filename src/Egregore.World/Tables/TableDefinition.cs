@@ -29,6 +29,10 @@ public abstract class TableDefinition
     /// <summary>Whether rows have a cell.</summary>
     public abstract bool HasCells { get; }
 
+    internal abstract bool HasPositions { get; }
+
+    internal abstract Type RowType { get; }
+
     /// <summary>How far rows with a cell are relevant, in units; 0 if everywhere.</summary>
     public int Range { get; internal set; }
 
@@ -236,6 +240,10 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     /// smoothed fields that lie between the first two. Null if the table has no such fields.
     /// </summary>
     public Func<TRow, TRow, double, TRow, TRow>? Blend { get; private set; }
+
+    internal override bool HasPositions => PositionOf is not null;
+
+    internal override Type RowType => typeof(TRow);
 
     internal override string KeyType => Codec.Name;
 

@@ -31,6 +31,7 @@ public sealed class CallScheduler : ITransactionRunner
     private readonly Queue<(ulong Transaction, ReducerCall Call, PeerId Sender)> _undurable = new();
     private readonly StepThrottle _throttle = new();
     private int _callsLeft;
+    private long _seatRulesQuietUntilMs;
 
     internal CallScheduler(Transactor transactor, ITransactorOutput output) =>
         (_transactor, _output) = (transactor, output);
@@ -184,6 +185,34 @@ public sealed class CallScheduler : ITransactionRunner
             if (outcome.Code == RefusalCode.Rejected)
                 _output.ReducerFailed(reducer.Title, new ReducerRejectedException(outcome.Text));
         }
+    }
+
+    /// <summary>A run that cannot happen now is dropped. If the rows still touch, the next tick finds them.</summary>
+    void ISeatRuleRunner.RunSeatRule(in SeatCall call)
+    {
+        var nowMs = _transactor.WorldTimeMs;
+        var avatar = _transactor.Simulation.Avatars.Get(call.Seat);
+        if (avatar is not { IsPresent: true } || _transactor.Journal.IsBehind || avatar.Throttle.IsClosed(nowMs))
+            return;
+        var wasMispredicted = avatar.IsMispredicted;
+        var outcome = _transactor.Execute(
+            new(RecordKind.Action, call.Reducer, call.Arguments)
+            {
+                Sender = call.Seat,
+                ArgumentBytes = (call.Arguments as TouchedRows)?.ToArray(),
+                PredictedTick = (uint)call.Tick,
+                Author = _transactor.Replicator.PredictorOf(call.Seat),
+                DueMs = nowMs,
+                IsQuiet = nowMs < _seatRulesQuietUntilMs,
+            }
+        );
+        avatar.Throttle.Charge(nowMs, _transactor.PenaltyMs);
+        if (outcome.Code == RefusalCode.Internal && nowMs >= _seatRulesQuietUntilMs)
+            _seatRulesQuietUntilMs = nowMs + LoopReportEveryMs;
+        // Its client has run the rule too, so the next checksum decides whether it needs a correction.
+        if (avatar.IsMispredicted && !wasMispredicted)
+            avatar.Changes |= AvatarChanges.Stepped;
+        avatar.IsMispredicted = wasMispredicted;
     }
 
     private CallOutcome Run(ReducerCall call, PeerId sender, long nowMs)

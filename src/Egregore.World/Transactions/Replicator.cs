@@ -11,6 +11,9 @@ namespace Egregore.World;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Replicator
 {
+    // A client keeps a predicted touch until a delta confirms its tick, also if the server has seen no touch.
+    private const int ConfirmationMs = 250;
+
     private readonly Transactor _transactor;
     private readonly List<RowChange> _inFlight = [];
     private readonly List<EmittedEvent> _events = [];
@@ -28,6 +31,9 @@ public sealed class Replicator
 
     /// <summary>Where a spectator looks; null for other peers.</summary>
     internal Func<PeerId, Position?>? CameraOf { get; set; }
+
+    /// <summary>The session whose client predicts a seat on top of its deltas; 0 if there is none.</summary>
+    internal Func<PeerId, ulong> PredictingSessionOf { get; set; } = static _ => 0;
 
     /// <summary>
     /// Called with each durable change of a scheduled call: its row before and after. It must not write.
@@ -61,6 +67,8 @@ public sealed class Replicator
         if (_events.Count > 0)
             QueueEvents();
         Invariant.Check(!_transactor.Db.IsInTransaction);
+        if (_transactor.Simulation.SeatRules is not null)
+            _publisher.Viewers.ForEach(ConfirmTick);
         _transactor.Journal.CopyChanges(_inFlight);
         _publisher.Flush(_transactor.DurableTransaction, _inFlight, _transactor.HostTimeMs);
         FlushedTransaction = _transactor.DurableTransaction;
@@ -78,6 +86,9 @@ public sealed class Replicator
         _transactor.Sessions.Find(session)?.Viewer.Views?.Find(view => view.Feed.Definition.Name == table) is { } view
             ? view.Feed.RowsOf(view)
             : [];
+
+    /// <summary>The viewer whose client predicts a seat's rules; null if there is none.</summary>
+    internal Viewer? PredictorOf(PeerId seat) => _transactor.Sessions.Find(PredictingSessionOf(seat))?.Viewer;
 
     /// <summary>Queues changes and events that can no longer be undone, for the next flush.</summary>
     internal void Publish(List<RowChange> changes, List<EmittedEvent> events, long smoothTimeMs)
@@ -108,9 +119,14 @@ public sealed class Replicator
             events[i] = events[i] with { IsInterpolated = isInterpolated, Author = call.Author?.Session ?? 0 };
         if (call.Author is not { Views: not null } author)
             return;
+        var isSeatRule = call.Request == 0;
+        if (isSeatRule && changes.Count > 0)
+            author.RuleTicks.Enqueue((number, call.PredictedTick));
         foreach (var change in changes)
         {
-            if (change.Table.Definition.IsRanked)
+            // The client has the seat's own rows from its prediction, so they need not leave the fast lane.
+            var isPredicted = isSeatRule && change.After is { } row && change.Table.SeatOf(row) == call.Sender;
+            if (change.Table.Definition.IsRanked && !isPredicted)
                 author.Written.Enqueue((number, change));
         }
     }
@@ -124,7 +140,20 @@ public sealed class Replicator
         {
             viewer.OpenedAt = 0;
             viewer.Written.Clear();
+            viewer.RuleTicks.Clear();
         }
+    }
+
+    /// <summary>Finds the last tick whose seat rules a viewer's next delta includes.</summary>
+    private void ConfirmTick(Viewer viewer)
+    {
+        var rules = viewer.RuleTicks;
+        while (rules.TryPeek(out var rule) && rule.Transaction <= _transactor.DurableTransaction)
+            rules.Dequeue();
+        var tick = rules.TryPeek(out var undurable) ? undurable.Tick - 1 : (uint)_transactor.Simulation.Tick;
+        var predicts = PredictingSessionOf(viewer.Player) != 0;
+        viewer.ConfirmedTick = predicts ? (ushort)tick : null;
+        viewer.IsAnswered |= predicts && _transactor.HostTimeMs - viewer.SentMs >= ConfirmationMs;
     }
 
     /// <summary>The server's position of a player, or of a spectator's camera; null if it has none.</summary>

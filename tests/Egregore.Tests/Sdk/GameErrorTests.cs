@@ -175,6 +175,8 @@ public sealed class GameErrorTests
     [Theory]
     [InlineData("EGGAME035", "1 to 1048576", "[Reducer(BytesMax = 1_048_577)] void |Draw(ReducerContext ctx) { }")]
     [InlineData("EGGAME035", "is 0", "[Table(BytesMax = 0)] public partial record |Sketch([Key] int Id);")]
+    [InlineData("EGGAME038", "two tables", "[Touch] void |Eat(ReducerContext ctx, int coin) { }")]
+    [InlineData("EGGAME038", "motion's input", "[AfterStep] void |Shoot(ReducerContext ctx) { }")]
     [InlineData("EGGAME037", "PeerId seat", "[Bot] Stick |Think(ReducerContext ctx) => default;")]
     [InlineData("EGGAME037", "motion's input", "[Bot] void |Think(ReducerContext ctx, PeerId seat) { }")]
     [InlineData("EGGAME014", "EveryMs is 9;", "[Reducer(EveryMs = 9)] void |Tick(ReducerContext ctx) { }")]

@@ -140,6 +140,8 @@ public sealed class UndoTests
                 TryRun(new(reducer, reducer.ReadArguments(call.Arguments.Span)!, player));
         }
 
+        public void RunSeatRule(in SeatCall call) => TryRun(new(call.Reducer, call.Arguments, call.Seat));
+
         // The public hash leaves out hidden rows, timers and counters.
         private string Hash() =>
             Convert.ToHexString([.. _simulation.Hash(), .. _simulation.Db.StateHash(publicOnly: false)])

@@ -7,7 +7,7 @@ import type { Share } from './share';
 /** Where a template's vtable has its first field. */
 const SLOTS_AT = 8;
 /** In a delta's first byte. */
-const IS_RESET = 1;
+const [IS_RESET, HAS_TICK] = [1, 4];
 
 /** What the records of a table contain. */
 export interface Layout {
@@ -65,9 +65,10 @@ export class DeltaMeter {
   /** One share for each section. Throws if the delta is malformed, or has a table of an unknown layout. */
   split(delta: Uint8Array, isDatagram: boolean): Share[] {
     const reader = new Reader(delta);
-    const isReset = !isDatagram && reader.byte() & IS_RESET;
+    const flags = isDatagram ? 0 : reader.byte();
     skip(reader, isDatagram ? 2 : 3);
-    let layouts = new Map(isReset ? [] : this.#layouts);
+    if (flags & HAS_TICK) reader.raw(2);
+    let layouts = new Map(flags & IS_RESET ? [] : this.#layouts);
     const shares: Share[] = [];
     while (reader.at < delta.length) {
       const [start, head] = [reader.at, reader.varint()];

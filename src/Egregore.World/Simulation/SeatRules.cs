@@ -1,0 +1,101 @@
+using Egregore.Protocol;
+
+namespace Egregore.World;
+
+/// <summary>Where a seat and its rows were before its last step.</summary>
+internal readonly record struct StepStart(Position At, List<ControlledRow> Rows);
+
+/// <summary>Finds the rules that follow one seat's step, on the server and in every prediction.</summary>
+/// <remarks>
+/// Touches are found outside of any transaction, so a seat that touches nothing costs none. Each is then a call with
+/// the keys of its rows. So a journal can replay it, and a client can repeat it on newer rows.
+/// </remarks>
+internal sealed class SeatRules(Simulation simulation)
+{
+    // Further touches run in the next tick, if the rows still touch.
+    private const int TouchesPerTickMax = 64;
+
+    // A longer step, as from one edge of the world to the other, touches nothing on its way.
+    private const double SweepUnitsMax = 16;
+
+    private readonly Database _db = simulation.Db;
+    private readonly ReducerDefinition[] _afterSteps =
+    [
+        .. simulation.Db.Definition.SeatRules.OfType<AfterStepRule>().Select(rule => rule.Reducer),
+    ];
+
+    private readonly TouchRule[] _touches = [.. simulation.Db.Definition.SeatRules.OfType<TouchRule>()];
+    private readonly List<(ReducerDefinition Reducer, TouchedRows Keys)> _found = [];
+
+    /// <summary>Passes each call to a runner: the <c>[AfterStep]</c> methods, and then the touches.</summary>
+    public void Run(PeerId seat, long tick, in StepStart start, ISeatRuleRunner runner)
+    {
+        foreach (var rule in _afterSteps)
+            runner.RunSeatRule(new(rule, rule.ReadArguments([])!, seat, tick));
+        _found.Clear();
+        foreach (var rule in _touches)
+        {
+            try
+            {
+                Find(rule, seat, start);
+            }
+            // A computed position or radius must not stop the world.
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                simulation.OnStepFailed(e);
+            }
+        }
+
+        foreach (var (reducer, keys) in _found)
+            runner.RunSeatRule(new(reducer, keys, seat, tick));
+    }
+
+    private static Position? PositionBefore(ControlledRow row, List<ControlledRow> before)
+    {
+        foreach (var earlier in before)
+        {
+            if (earlier.Table == row.Table && row.Table.HaveSameKey(earlier.Row, row.Row))
+                return row.Table.Definition.Control!.PositionOf(earlier.Row);
+        }
+
+        return null;
+    }
+
+    private void Find(TouchRule rule, PeerId seat, in StepStart start)
+    {
+        if (rule.Own is null)
+        {
+            var avatars = simulation.Avatars;
+            if (avatars.Find(seat) is { IsEmpty: false } state)
+                AddTouches(rule, own: null, start.At, avatars.PositionOf(state));
+            return;
+        }
+
+        foreach (var own in simulation.Rows!.Of(seat))
+        {
+            if (own.Table.Definition == rule.Own && rule.Own.Control!.PositionOf(own.Row) is { } at)
+                AddTouches(rule, own, PositionBefore(own, start.Rows) ?? at, at);
+        }
+    }
+
+    private void AddTouches(TouchRule rule, ControlledRow? own, Position from, Position to)
+    {
+        var table = _db.Find(rule.Other.Name)!;
+        var radius = rule.Radius + (own?.Table.RadiusOf(own.Value.Row) ?? 0);
+        var rows = table.RowsTouching(from.DistanceTo(to) <= SweepUnitsMax ? from : to, to, radius);
+        for (var i = 0; i < rows.Count && _found.Count < TouchesPerTickMax; i++)
+        {
+            var isItself = own?.Table == table && table.HaveSameKey(own.Value.Row, rows[i]);
+            if (isItself || _db.Partition?.Owns(table, rows[i]) == false)
+                continue;
+            var keys = new TouchedRows { Own = own?.Table.KeyBytes(own.Value.Row), Other = table.KeyBytes(rows[i]) };
+            _found.Add((rule.Reducer, keys));
+        }
+    }
+}
+
+/// <summary>Runs the transaction of a <see cref="SeatRule"/>.</summary>
+internal interface ISeatRuleRunner
+{
+    void RunSeatRule(in SeatCall call);
+}
