@@ -89,7 +89,7 @@ public sealed class EventTests
         var bob = _world.Join("Bob");
         _world.AdvanceUntil(() => ada.ClientCore.IsDirect(bob.Id));
         var bytes = new byte[1_000];
-        var length = EnvelopeCodec.Write(bytes, Kind.Event, 1, forged.ToArray());
+        var length = EnvelopeCodec.Write(bytes, Kind.Event, 0, forged.ToArray());
         ada.ClientCore.ReceiveLink(bob.Id, bytes.AsSpan(0, length), _world.NowMs);
         Assert.Empty(Texts(ada));
 

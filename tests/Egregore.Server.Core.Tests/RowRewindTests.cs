@@ -55,7 +55,7 @@ public sealed partial class RowRewindTests
         mallory.Call(Range.Calls.Shoot());
 
         // The interpolation delay, a round trip of 40 ms, and up to three frames of 50 ms.
-        Assert.InRange(Assert.Single(world.Rows<Range.Shot>()).AgeMs, 190, 340);
+        Assert.InRange(Assert.Single(world.Rows<Range.Shot>()).AgeMs - mallory.SmoothDelayMs, 40, 190);
     }
 
     [Fact]
@@ -141,10 +141,10 @@ public sealed partial class RowRewindTests
     }
 
     [Theory]
-    [InlineData(0, -30_000, 0, 100, 200)]
+    [InlineData(0, -30_000, 0, 0, 50)]
     [InlineData(0, 0, 100_000_000, 400, 400)]
-    [InlineData(7, 30_000, 0, 190, 340)]
-    [InlineData(null, 30_000, 0, 190, 340)]
+    [InlineData(7, 30_000, 0, 130, 280)]
+    [InlineData(null, 30_000, 0, 130, 280)]
     public void A_forged_delay_is_clamped_and_a_missing_one_is_taken_from_the_pings(
         int? handle,
         short agoMs,

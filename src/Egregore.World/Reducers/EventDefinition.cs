@@ -50,8 +50,8 @@ public readonly struct EmittedEvent
     /// <summary>Whether they then wait for its tick's confirmation.</summary>
     internal bool IsHeldBack { get; init; }
 
-    /// <summary>Whether clients play it with their interpolated rows.</summary>
-    internal bool IsInterpolated { get; init; }
+    /// <summary>When clients show the rows of its transaction, and so play it.</summary>
+    internal DrawnWith DrawnWith { get; init; }
 
     /// <summary>The session whose client plays it at once, since that has caused it; 0 if there is none.</summary>
     internal ulong Author { get; init; }

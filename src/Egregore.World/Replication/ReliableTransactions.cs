@@ -45,7 +45,7 @@ internal sealed class ReliableTransactions(Feed?[] feeds)
     {
         var table = change.Table.Definition;
         var isFastUpdate = table.IsFast && change is { Before: not null, After: not null };
-        return !isFastUpdate && !table.HasSecrets && FeedOf(change) is not null;
+        return !isFastUpdate && !table.IsPrivate && !table.IsFogged && FeedOf(change)?.Conceals(change) == false;
     }
 
     private Feed? FeedOf(in RowChange change) => feeds[change.Table.Definition.Ordinal];

@@ -12,9 +12,9 @@ internal sealed class TimelineNotes(Feed?[] feeds)
     private readonly List<(ulong Transaction, Feed Feed, object Row)> _deleted = [];
     private readonly Dictionary<object, Feed> _lastVersions = new(ReferenceEqualityComparer.Instance);
 
-    // An event must not tell whether its transaction has changed such a table.
-    private readonly bool _hasSecretMotion = feeds.Any(feed =>
-        feed?.Definition is { SmoothFields.Count: > 0, HasSecrets: true }
+    // An event must not tell whether its transaction has changed a secret row, so it always counts as if it had.
+    private readonly DrawnWith _secretRows = feeds.Max(feed =>
+        feed?.Definition is { HasSecrets: true } table ? table.DrawnWith : DrawnWith.Arrival
     );
 
     /// <summary>The server time of the last durable change of a smoothed field.</summary>
@@ -23,27 +23,26 @@ internal sealed class TimelineNotes(Feed?[] feeds)
     /// <summary>The server time of the changes in this flush.</summary>
     public long TimeMs { get; private set; }
 
-    /// <summary>Notes a transaction that has run. Returns whether its events belong with interpolated rows.</summary>
-    public bool Add(ulong transaction, List<RowChange> changes, bool hasEvents, long timeMs)
+    /// <summary>Notes a transaction that has run. Returns the latest time at which one of its rows is drawn.</summary>
+    public DrawnWith Add(ulong transaction, List<RowChange> changes, bool hasEvents, long timeMs)
     {
-        var isDrawn = hasEvents;
+        var drawnWith = DrawnWith.Arrival;
         var hasMoved = false;
-        var isInterpolated = _hasSecretMotion;
         foreach (var change in changes)
         {
             var table = change.Table.Definition;
             if (feeds[table.Ordinal] is null)
                 continue;
             hasMoved = hasMoved || table.ChangesSmoothField(change);
-            isDrawn |= table.IsOnTimeline;
-            isInterpolated |= table is { IsOnTimeline: true, SmoothFields.Count: > 0 };
+            drawnWith = Later(drawnWith, table.DrawnWith);
         }
 
-        if (isDrawn || hasMoved)
-            _stamps.Add(new(transaction, timeMs, hasMoved));
-        if (isDrawn)
+        if (drawnWith != DrawnWith.Arrival)
             FindLastVersions(transaction, changes);
-        return isInterpolated;
+        drawnWith = hasEvents ? Later(drawnWith, _secretRows) : drawnWith;
+        if (drawnWith != DrawnWith.Arrival || hasMoved)
+            _stamps.Add(new(transaction, timeMs, hasMoved));
+        return drawnWith;
     }
 
     /// <summary>Forgets the transactions that were undone.</summary>
@@ -74,6 +73,8 @@ internal sealed class TimelineNotes(Feed?[] feeds)
             _deleted[count].Feed.RecordLastVersion(_deleted[count].Row);
         _deleted.RemoveRange(0, count);
     }
+
+    private static DrawnWith Later(DrawnWith left, DrawnWith right) => left > right ? left : right;
 
     /// <summary>
     /// Traces each deleted row back to the start of its transaction. A version that was never committed stays secret.

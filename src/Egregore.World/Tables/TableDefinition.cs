@@ -82,7 +82,13 @@ public abstract class TableDefinition
     /// <summary>
     /// Whether clients show its changes when the drawn time reaches them. They show those of other tables on arrival.
     /// </summary>
-    public bool IsOnTimeline => !IsAtomic && (HasCells || SmoothFields.Count > 0);
+    public bool IsOnTimeline => DrawnWith != DrawnWith.Arrival;
+
+    internal DrawnWith DrawnWith =>
+        IsAtomic ? DrawnWith.Arrival
+        : SmoothFields.Count > 0 ? DrawnWith.Interpolation
+        : HasCells ? DrawnWith.Players
+        : DrawnWith.Arrival;
 
     /// <summary>Whether its rows are things in the world, whose identity matters more than the order of keys.</summary>
     internal bool HasSpawns => !IsShared && (HasCells || SmoothFields.Count > 0 || IsControlled);

@@ -114,9 +114,9 @@ public sealed class Replicator
         var events = _transactor.Context.Events!;
         if (call.DueMs is null)
             _publisher.Reliable.Add(number, changes, isCall: call.Request != 0);
-        var isInterpolated = _publisher.Timeline.Add(number, changes, events.Count > 0, timeMs);
+        var drawnWith = _publisher.Timeline.Add(number, changes, events.Count > 0, timeMs);
         for (var i = 0; i < events.Count; i++)
-            events[i] = events[i] with { IsInterpolated = isInterpolated, Author = call.Author?.Session ?? 0 };
+            events[i] = events[i] with { DrawnWith = drawnWith, Author = call.Author?.Session ?? 0 };
         if (call.Author is not { Views: not null } author)
             return;
         var isSeatRule = call.Request == 0;
@@ -204,8 +204,9 @@ public sealed class Replicator
     {
         if (viewer.Simulates(emitted.SimulatedTick))
             return;
-        var timing = new EventTiming(_publisher.Timeline.TimeMs, emitted.IsInterpolated);
-        viewer.Events.Add((emitted.Message, emitted.Author == viewer.Session ? default : timing));
+        var timing = new EventTiming(_publisher.Timeline.TimeMs, emitted.DrawnWith == DrawnWith.Interpolation);
+        var isAtOnce = emitted.DrawnWith == DrawnWith.Arrival || emitted.Author == viewer.Session;
+        viewer.Events.Add((emitted.Message, isAtOnce ? default : timing));
         viewer.EventBytes += emitted.Message.Length;
     }
 }
