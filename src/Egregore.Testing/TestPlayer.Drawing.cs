@@ -78,6 +78,8 @@ public sealed partial class TestPlayer
     {
         if (_record is null && _drawnMs != NowMs)
             Draw();
+        else if (_record is null)
+            Timeline.PlayEvents();
     }
 
     private void DrawIfDue()

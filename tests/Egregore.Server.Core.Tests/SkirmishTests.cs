@@ -44,6 +44,8 @@ public abstract class SkirmishTests(bool isReplicated)
         Duel(row);
 
         Shoot();
+        // A shot that pushes a crate is shown with it.
+        _world.Advance(seconds: 0.15);
 
         Assert.Single(_ada.Events<Shot>());
         Assert.Equal(health, Of(_bob).Health);

@@ -55,7 +55,13 @@ public sealed class Timeline
         // A listener may open another table.
         for (var i = 0; i < _tables.Count; i++)
             _tables[i].Draw(times);
-        while (_events.TryPeek(out var next) && IsDue(next.Timing, times))
+        PlayEvents();
+    }
+
+    /// <summary>Plays the events that are due in the current frame.</summary>
+    public void PlayEvents()
+    {
+        while (_events.TryPeek(out var next) && IsDue(next.Timing, _clock.Times))
             PlayNext();
     }
 

@@ -15,11 +15,12 @@ internal sealed class ReliableTransactions(Feed?[] feeds)
     /// <summary>Call it with each transaction that has run, except those of ticks and loops.</summary>
     public void Add(ulong number, List<RowChange> changes, bool isCall)
     {
-        if (!isCall && !changes.Exists(NeedsSocket))
+        var hasFastRows = changes.Exists(static change => change.Table.Definition.IsFast);
+        if (!hasFastRows || !(isCall || changes.Exists(NeedsSocket)))
             return;
         foreach (var change in changes)
         {
-            if (change is { Table.Definition.IsFast: true, After: not null } && FeedOf(change)?.Conceals(change) == false)
+            if (change.After is not null && FeedOf(change)?.Conceals(change) == false)
                 _waiting.Add((number, change));
         }
     }
