@@ -157,6 +157,8 @@
       href: concepts/world.md
     - name: Authoritative movement
       href: concepts/movement.md
+    - name: One timeline
+      href: concepts/timeline.md
     - name: Rollback with a referee
       href: concepts/rollback.md
     - name: The mesh

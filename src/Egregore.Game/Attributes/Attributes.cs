@@ -59,8 +59,8 @@ public sealed class TableAttribute : Attribute
 
     /// <summary>
     /// Whether updates of its rows travel as datagrams, so that a lost packet delays no later ones. Use it for rows
-    /// that change in most ticks, such as a ball. A player's call, and a transaction that also inserts, deletes or
-    /// changes other tables, still arrives reliably and whole. A game without a motion ignores it. Default false.
+    /// that change in most ticks, such as a ball. Inserts and deletes are reliable, and a player's call still arrives
+    /// whole. A game without a motion ignores it. Default false.
     /// </summary>
     public bool Fast { get; init; }
 
@@ -169,7 +169,8 @@ public sealed class KeyAttribute : Attribute
     /// <remarks>
     /// In a rollback room, keys from simulated code have no order. Each player has its own series, so that a rival's
     /// late input changes no key. A row counts for the player in its first <see cref="PeerId"/> field. Without such a
-    /// field, it counts for the player whose input was read last, or else for the sender.
+    /// field, it counts for the player whose input was read last, or else for the sender. Under replication, the same
+    /// holds for predicted inserts into a table with a cell, a smoothed field or a seat. They count for the sender.
     /// </remarks>
     public bool Auto { get; init; }
 }
