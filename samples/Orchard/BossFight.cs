@@ -32,7 +32,7 @@ public sealed partial class BossFight : GameSystem
         for (var i = 0; i < heroes.Length; i += HeroesPerRoot)
         {
             var at = ctx.PositionOf(ctx.Random.Pick(heroes))!.Value;
-            ctx.Emit(new Roots(at, roots.Radius, roots.DelayMs), at, Sight);
+            ctx.Emit(new Roots(at, roots.Radius, roots.DelayMs), at, SightUnits);
             ctx.Schedule(Calls.Erupt(at), ctx.WorldTimeMs + roots.DelayMs);
         }
     }

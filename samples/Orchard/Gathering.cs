@@ -13,11 +13,11 @@ public sealed partial class Gathering : GameSystem
     private const int PurseBonusMax = 2;
 
     /// <summary>An apple tree.</summary>
-    [Table(Durable = false, Range = Sight)]
+    [Table(Durable = false, Range = SightUnits)]
     public partial record Tree([Key] int Id, [Cell] Position At, bool IsRipe = true);
 
     /// <summary>Gold on the ground. Each hero has its own, so nobody can take another's.</summary>
-    [Table(Durable = false, Range = Sight)]
+    [Table(Durable = false, Range = SightUnits)]
     public partial record Purse(
         [Key] long Id,
         [Owner] PeerId Player,

@@ -9,7 +9,7 @@ using Egregore.Voice;
 public sealed partial class Orchard : Game
 {
     /// <summary>How far a player sees, in tiles.</summary>
-    public const int Sight = 24;
+    public const int SightUnits = 24;
 
     /// <summary>The page reads it as <c>world.data.tuning</c>.</summary>
     [Data("balance.json")]
@@ -18,7 +18,7 @@ public sealed partial class Orchard : Game
     /// <summary>The border lies at y = 256, in the rock between the valley and the cave.</summary>
     public override int ZoneCells => 32;
 
-    public override int SightRange => Sight;
+    public override int SightRange => SightUnits;
 
     public override IReadOnlyList<Module> Modules =>
         [new NpcsModule([.. Tuning.Monsters.Select(species => new Monster(species))]), new VoiceModule { Range = 16 }];

@@ -29,7 +29,7 @@ public sealed partial class Skills : GameSystem
         Heroes.Put(hero with { WhirlMs = StartCooldown(ctx, whirl, hero.WhirlMs) });
 
         var here = ctx.Here;
-        ctx.Emit(new Blast(here, here, whirl.Range), here, Sight);
+        ctx.Emit(new Blast(here, here, whirl.Range), here, SightUnits);
         foreach (var monster in ctx.PeersNear(here, whirl.Range).Where(ctx.IsNpc))
         {
             if (Fighters.Find(monster) is { Kind: not Kind.Rotking } && ctx.PositionOf(monster) is { } at)
@@ -51,7 +51,7 @@ public sealed partial class Skills : GameSystem
         var here = ctx.Here.XY;
         var farthest = here + (Direction(here, aim.XY) * bolt.Range);
         var end = Valley.Map.Raycast(here, farthest) ?? farthest;
-        ctx.Emit(new Blast(here, end, BoltRadius), here, Sight);
+        ctx.Emit(new Blast(here, end, BoltRadius), here, SightUnits);
         foreach (var monster in ctx.PeersAlong(here, end, BoltRadius).Where(ctx.IsNpc))
             Combat.Hurt(ctx, monster, DamageWith(bolt, hero));
     }

@@ -42,7 +42,8 @@ public abstract partial class Game : GameSystem
 
     /// <summary>
     /// How far players see each other and NPCs along the ground, 1 to 96 units. It also applies to rows with a
-    /// <see cref="NearbyAttribute">player</see>. Set it to a little more than the screen shows. Default 64.
+    /// <see cref="NearbyAttribute">player</see>. Set it to a little more than the screen shows.
+    /// <see cref="SightOf"/> can narrow it for each seat. Default 64.
     /// </summary>
     public virtual int SightRange => 64;
 
@@ -155,6 +156,17 @@ public abstract partial class Game : GameSystem
     /// </summary>
     protected virtual int? TeamOf(PeerId player) => null;
 
+    /// <summary>
+    /// What the screen of a player or a spectator shows, for a camera that zooms. The seat gets the rows with a
+    /// <see cref="CellAttribute">cell</see> in it, at most to a <see cref="TableAttribute.Range"/> that their table
+    /// sets, and the players in it, at most to <see cref="SightRange"/>. Default null: those ranges apply.
+    /// </summary>
+    /// <remarks>
+    /// It runs on the server for each seat whenever rows are sent, so keep it short. It may read tables. If it throws,
+    /// that is logged and counts as null.
+    /// </remarks>
+    protected virtual Sight? SightOf(PeerId seat) => null;
+
     internal void Define(WorldBuilder world)
     {
         Options = world.Options;
@@ -196,6 +208,8 @@ public abstract partial class Game : GameSystem
         world.HidesPositions = new(() => Visibility is not null);
         if (!Role.IsClient && ((Delegate)TeamOf).Method.DeclaringType != typeof(Game))
             world.TeamOf = TeamOf;
+        if (!Role.IsClient && ((Delegate)SightOf).Method.DeclaringType != typeof(Game))
+            world.SightOf = SightOf;
         world.Budget = Budget.Validated();
         world.Modules = ActiveModules;
         foreach (var module in ActiveModules)

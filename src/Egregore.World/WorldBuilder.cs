@@ -59,6 +59,9 @@ public sealed class WorldBuilder
     /// <summary>The game's <c>TeamOf</c>; null if it has none.</summary>
     internal Func<PeerId, int?>? TeamOf { get; set; }
 
+    /// <summary>The game's <c>SightOf</c>; null if it has none.</summary>
+    internal Func<PeerId, Sight?>? SightOf { get; set; }
+
     internal BotRule? BotRule { get; private set; }
 
     internal bool UsesMesh { get; set; } = true;
@@ -331,13 +334,15 @@ public sealed class WorldBuilder
         {
             StoreOnlySharedTables();
         }
+        // A zone has its neighbours' rows only near its borders.
+        var sightMax = HasZones ? WorldLimits.RangeDefault : WorldLimits.RangeMax;
         foreach (var table in _tables)
         {
             (table.Frozen, table.IsFlat) = (true, _motion?.IsFlat == true);
             if (IsStill && !HasZones)
                 table.Range = 0;
             else if (table is { HasCells: true, Range: 0 })
-                table.Range = WorldLimits.RangeDefault;
+                (table.Range, table.SightMax) = (WorldLimits.RangeDefault, sightMax);
             table.IsSimulated =
                 IsRollback
                 && table is { IsPrivate: false, IsShared: false, IsDerived: false }
@@ -369,6 +374,7 @@ public sealed class WorldBuilder
             SmoothDelayMs = SmoothDelayMs,
             HidesPositions = HidesPositions,
             TeamOf = TeamOf,
+            SightOf = SightOf,
             Triggers = Triggers,
             Bot = BotRule,
             SeatRules = [.. _seatRules],

@@ -123,6 +123,9 @@ public sealed class WorldDefinition
     /// <inheritdoc cref="WorldBuilder.TeamOf"/>
     internal Func<PeerId, int?>? TeamOf { get; init; }
 
+    /// <inheritdoc cref="WorldBuilder.SightOf"/>
+    internal Func<PeerId, Sight?>? SightOf { get; init; }
+
     /// <summary>Null in a game without bots.</summary>
     internal BotRule? Bot { get; init; }
 
@@ -203,6 +206,7 @@ public sealed class WorldDefinition
             UsesMesh = UsesMesh,
             HidesPositions = HidesPositions,
             TeamOf = TeamOf,
+            SightOf = SightOf,
             Triggers = Triggers,
             Bot = Bot,
             SeatRules = SeatRules,

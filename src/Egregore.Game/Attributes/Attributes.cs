@@ -45,8 +45,9 @@ public sealed class TableAttribute : Attribute
 
     /// <summary>
     /// How far rows with a <see cref="CellAttribute">cell</see> are relevant, 1 to 256 units. A player receives all
-    /// rows within that distance on both axes, and none that is 24 units farther. Default 96. A game without a motion
-    /// ignores it, and sends all rows.
+    /// rows within that distance on both axes, and no point that is 24 units farther. It also bounds a seat's
+    /// <see cref="Sight"/>. If it is not set, a seat without a sight has 96, and a sight may reach 256, or 96 in a game
+    /// with zones. A game without a motion ignores it, and sends all rows.
     /// </summary>
     public int Range { get; init; } = 96;
 
@@ -242,16 +243,16 @@ public sealed class RankedAttribute : Attribute
 
 /// <summary>
 /// Marks the field or computed property that places a row, for interest management: each player receives only the rows
-/// within the table's <see cref="TableAttribute.Range"/>. It is a <see cref="Position"/>, which also enables spatial
-/// queries such as <c>Near</c>, or a <see cref="Cell"/> of 16 by 16 units.
+/// within its <see cref="Sight"/> or the table's <see cref="TableAttribute.Range"/>. It is a <see cref="Position"/>,
+/// which also enables spatial queries such as <c>Near</c>, or a <see cref="Cell"/> of 16 by 16 units.
 /// </summary>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
 public sealed class CellAttribute : Attribute;
 
 /// <summary>
 /// Marks the number, a field or a computed property, that is a row's radius in units around its
-/// <see cref="CellAttribute">position</see>. <c>Touching</c> finds the row by its edge. NaN and negative values count
-/// as 0.
+/// <see cref="CellAttribute">position</see>. A player receives the row as soon as its edge is in range, and
+/// <c>Touching</c> finds it by its edge. NaN and negative values count as 0.
 /// </summary>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
 public sealed class RadiusAttribute : Attribute;

@@ -149,9 +149,6 @@ internal sealed class InterestManager
 
     private long Range => IsRangeUnlimited ? InterestGrid.Unlimited : (long)_options.Radius << 8;
 
-    // Hysteresis: a relevant body stays until it is an eighth beyond the radius, so that it does not flicker.
-    private long OuterRange => Range + (Range / 8);
-
     private int NearCount => Math.Max(NearBodies, _options.Focus);
 
     /// <summary>
@@ -202,7 +199,7 @@ internal sealed class InterestManager
     /// </summary>
     internal ReadOnlySpan<long> CloseViewersOf(ushort handle)
     {
-        var around = _grid.Contains(handle) ? _grid.Around(handle, OuterRange) : [];
+        var around = _grid.Contains(handle) ? _grid.Around(handle, Outer(Range)) : [];
         var count = 0;
         foreach (var rank in around)
         {
@@ -308,10 +305,12 @@ internal sealed class InterestManager
     }
 
     /// <summary>Updates a viewer's relevant set, and the priorities in it.</summary>
+    /// <param name="viewer">The viewer's handle.</param>
+    /// <param name="rangeRaw">Narrows the radius for this viewer, in 1/256 unit.</param>
     /// <returns>
     /// Whether the set has changed. <see cref="Entered"/> and <see cref="Left"/> list the changes.
     /// </returns>
-    public bool UpdateRelevance(ushort viewer)
+    public bool UpdateRelevance(ushort viewer, long rangeRaw = InterestGrid.Unlimited)
     {
         var interest = ViewerOf(viewer);
         _enteredCount = 0;
@@ -319,9 +318,10 @@ internal sealed class InterestManager
         if (!_grid.Contains(viewer))
             return false;
 
-        var members = RankMembers(viewer, interest);
+        var eye = new Eye(viewer, rangeRaw);
+        var members = RankMembers(eye, interest);
         var free = _options.RelevantMax - members.Length;
-        var outsiders = FindOutsiders(viewer, Math.Min(free + NearCount, _options.RelevantMax));
+        var outsiders = FindOutsiders(eye, Math.Min(free + NearCount, _options.RelevantMax));
         interest.NearRank = RankAt(NearCount, members, outsiders);
         var focusRank = RankAt(_options.Focus, members, outsiders);
         foreach (var rank in outsiders)
@@ -524,10 +524,15 @@ internal sealed class InterestManager
         return rank;
     }
 
+    /// <summary>Hysteresis: a relevant body stays until it is an eighth beyond the range.</summary>
+    private static long Outer(long range) => range + (range / 8);
+
+    private long RangeOf(Eye eye) => IsRangeUnlimited ? Range : Math.Min(eye.RangeRaw, Range);
+
     /// <summary>The sorted ranks of the members that the viewer can still see.</summary>
-    private Span<long> RankMembers(ushort viewer, InterestViewer interest)
+    private Span<long> RankMembers(Eye eye, InterestViewer interest)
     {
-        var (count, range) = (0, OuterRange);
+        var (viewer, count, range) = (eye.Handle, 0, Outer(RangeOf(eye)));
         foreach (ref var other in interest.Members)
         {
             var rank = _grid.RankOf(other.Handle, viewer);
@@ -541,11 +546,12 @@ internal sealed class InterestManager
     }
 
     /// <summary>The sorted ranks of the nearest visible bodies that are not members.</summary>
-    private Span<long> FindOutsiders(ushort viewer, int countMax)
+    private Span<long> FindOutsiders(Eye eye, int countMax)
     {
+        var viewer = eye.Handle;
         var nearest = _outsiders.AsSpan(0, countMax);
         var count = 0;
-        foreach (var rank in _grid.Around(viewer, Range))
+        foreach (var rank in _grid.Around(viewer, RangeOf(eye)))
         {
             // The game's rule is the most expensive test, and most of a crowd never reaches it.
             var isCandidate = (count < countMax || rank < nearest[^1]) && _ranks[(ushort)rank] == 0;

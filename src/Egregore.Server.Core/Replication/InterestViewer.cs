@@ -15,6 +15,9 @@ internal enum SnapshotScope
     Turn,
 }
 
+/// <summary>A body from which a viewer looks, and how far at most, in 1/256 unit.</summary>
+internal readonly record struct Eye(ushort Handle, long RangeRaw);
+
 /// <summary>One viewer's relevant set and byte budget.</summary>
 internal sealed class InterestViewer
 {

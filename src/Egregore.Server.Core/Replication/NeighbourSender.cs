@@ -4,6 +4,7 @@ using Egregore.Protocol;
 using Egregore.Server.Core.Links;
 using Egregore.Server.Core.Sessions;
 using Egregore.World;
+using Egregore.World.Replication;
 
 namespace Egregore.Server.Core.Replication;
 
@@ -22,15 +23,19 @@ internal sealed class NeighbourSender(
     // The interval between updates of a relevant set.
     private const int IntervalMs = 1_000;
 
-    // The minimum interval between early updates, which follow a join or a leave.
+    // The minimum interval between early updates, which follow a join or a leave, or a narrow sight.
     private const int StaleIntervalMs = 200;
 
     private const int VisibilityIntervalMs = 100;
+
+    // A sight has no margin of its own. This one covers what a fast player walks between two early updates.
+    private const int SightMarginUnits = 4;
 
     // This many neighbours learn of a newcomer in the tick of its join. It links to fewer.
     private const int IntroducedMax = 32;
 
     private readonly InterestManager _interest = bodies.Interest;
+    private readonly long _sightRangeRaw = (long)settings.Game.SightRange * Position.RawPerUnit;
     private readonly bool _hasNearbyTables = settings.Definition.Tables.Any(table => table.FollowsPlayers);
 
     /// <summary>Whether this tick sends a session's connection the first players in sight.</summary>
@@ -121,7 +126,24 @@ internal sealed class NeighbourSender(
             return false;
         state.UpdatedMs = nowMs;
         state.IsStale = false;
-        return _interest.UpdateRelevance(session.Seat.Handle);
+        return UpdateRelevance(session);
+    }
+
+    private bool UpdateRelevance(Session session)
+    {
+        var range = RangeRawOf(session.Seat);
+        session.PartState<State>().IsNarrowed = range < _sightRangeRaw;
+        return _interest.UpdateRelevance(session.Seat.Handle, range);
+    }
+
+    /// <summary>The radius around a seat that contains its sight, in 1/256 unit.</summary>
+    private long RangeRawOf(Seat seat)
+    {
+        if (settings.IsRollback || transactor.Replicator.Sights.Of(seat.Id) is not { } sight)
+            return _sightRangeRaw;
+        var (x, z) = (Viewpoint.WholeUnits(sight.HalfWidth), Viewpoint.WholeUnits(sight.HalfHeight));
+        var offset = sight.Centre?.DistanceTo(bodies.PositionOf(seat)) ?? 0;
+        return (long)((offset + Math.Sqrt((x * x) + (z * z)) + SightMarginUnits) * Position.RawPerUnit);
     }
 
     private bool IsBotOfNeighbour(Seat seat) =>
@@ -133,7 +155,7 @@ internal sealed class NeighbourSender(
             return 0;
         if (bodies.HidesPlayers)
             return VisibilityIntervalMs;
-        return state.IsStale ? StaleIntervalMs : IntervalMs;
+        return state.IsStale || state.IsNarrowed ? StaleIntervalMs : IntervalMs;
     }
 
     /// <summary>
@@ -153,7 +175,7 @@ internal sealed class NeighbourSender(
                 continue;
             if (++count > IntroducedMax)
                 break;
-            if (!bodies.Sees(other, newcomer) && _interest.UpdateRelevance(handle))
+            if (!bodies.Sees(other, newcomer) && UpdateRelevance(other.Session))
                 Send(other.Session);
         }
     }
@@ -204,6 +226,9 @@ internal sealed class NeighbourSender(
 
         /// <summary>Whether a nearby player has joined or left since the last update.</summary>
         public bool IsStale { get; set; }
+
+        /// <summary>Whether a sight has narrowed its range at the last update.</summary>
+        public bool IsNarrowed { get; set; }
 
         public bool IsJoining { get; set; }
 

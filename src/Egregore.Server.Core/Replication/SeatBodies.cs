@@ -198,5 +198,6 @@ internal sealed class SeatBodies
         }
     }
 
-    private Position PositionOf(Seat seat) => seat.Camera ?? _motion.Position(seat.State);
+    /// <summary>Where a seat is, or where a spectator looks.</summary>
+    public Position PositionOf(Seat seat) => seat.Camera ?? _motion.Position(seat.State);
 }

@@ -40,4 +40,6 @@ internal sealed class TransactorOutput(SessionTable sessions, SessionSender send
 
     public void VisibilityFailed(string table, Exception exception) =>
         log.RuleFailed($"the visibility method or the priority of the table {table}", exception);
+
+    public void SightFailed(Exception exception) => log.RuleFailed("SightOf", exception);
 }

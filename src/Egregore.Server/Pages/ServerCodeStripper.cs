@@ -99,7 +99,8 @@ internal sealed class ServerCodeStripper
         var isHook = TakesContext(method) && (method.IsVirtual || method.Name is "OnCreate" or "OnMatch");
         var property = method.DeclaringType.Properties.FirstOrDefault(one => one.GetMethod == method);
         return (isHook && !Has<StepAttribute>(method))
-            || method.Name is RegisterEffects or nameof(Module.CreateWorld) or "TeamOf" or "get_Visibility"
+            || method.Name is RegisterEffects or nameof(Module.CreateWorld) or "get_Visibility"
+            || method.Name is "TeamOf" or "SightOf"
             || Has<VisibilityAttribute>(method)
             || Has<RoomListingAttribute>(method)
             || Has<MigrationAttribute>(method)

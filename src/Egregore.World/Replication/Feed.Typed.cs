@@ -197,7 +197,7 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
         {
             foreach (var view in member.Channel.Views)
             {
-                var isDistant = at is { } far && view.Viewer.At?.IsWithinRaw(NearRaw, far) == false;
+                var isDistant = at is { } far && view.Viewer.Viewpoints.AreFarFrom(far, NearRaw);
                 view.Change(member, had, isDistant: isDistant);
             }
         }
@@ -215,8 +215,14 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
 
     private Place PlaceOf(TRow row) =>
         table.NearPlayerOf(row) is { } player ? Place.Of(player)
-        : _type.Range > 0 ? Place.Of(_type.CellOf!(row))
+        : _type.Range > 0 ? CellOf(row)
         : default;
+
+    private Place CellOf(TRow row)
+    {
+        var level = table.Radii?.LevelOf(row) ?? 0;
+        return Place.Of(LooseGrid.CellOn(level, _type.CellOf!(row)), level);
+    }
 
     /// <summary>Decides which audiences see a changed row, and where. The row is null if it was deleted.</summary>
     private void Assign(TKey key, TRow? row)
@@ -333,7 +339,7 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
         Publisher.ShowDurableState();
         var rows =
             channel.Place.IsPlayer ? (_type.IsNearPlayer ? table.RowsNear(channel.Place.Player) : [])
-            : _type.Range > 0 ? table.Cells!.Rows(channel.Place.Cell)
+            : _type.Range > 0 ? (table.Radii?[channel.Place.Level] ?? table.Cells!).Rows(channel.Place.Cell)
             : _type.Rule is null && _type.IsPrivate ? RowsOwnedBy(channel.Audience)
             : table.Rows;
         if (_type.IsFogged && channel.Place.IsPlayer)

@@ -22,11 +22,6 @@ internal abstract class Feed(Publisher publisher, Table table)
     /// <summary>What reading a row or opening a channel costs a <see cref="RowBudget"/>.</summary>
     public const int BytesPerRead = 32;
 
-    /// <summary>
-    /// A cell is dropped only this much beyond the range, in 1/256 unit, so that it does not flicker.
-    /// </summary>
-    private const int HysteresisRaw = 8 * Position.RawPerUnit;
-
     public Publisher Publisher => publisher;
 
     public TableDefinition Definition => table.Definition;
@@ -114,27 +109,17 @@ internal abstract class Feed(Publisher publisher, Table table)
 
     /// <summary>Moves a view of a table with cells.</summary>
     /// <param name="view">The view.</param>
-    /// <param name="at">The viewer's position.</param>
+    /// <param name="seats">The viewer's viewpoints.</param>
     /// <param name="mayLoad">If false, it only loses cells.</param>
-    public void Follow(View view, Position at, bool mayLoad)
+    public void Follow(View view, ReadOnlySpan<Viewpoint?> seats, bool mayLoad)
     {
-        var range = (long)Definition.Range * Position.RawPerUnit;
-        var cells = view.Cells.Intersect(CellRange.Around(at, range + HysteresisRaw, Definition.IsFlat));
-        var wanted = CellRange.Around(at, range, Definition.IsFlat);
-        cells =
-            !mayLoad ? cells
-            : cells == CellRange.None ? wanted
-            : cells.Union(wanted);
-        if (cells == view.Cells)
-            return;
-        foreach (var cell in view.Cells.Except(cells))
-            Leave(view, Place.Of(cell));
-        foreach (var cell in cells.Except(view.Cells))
-            Enter(view, Place.Of(cell));
-        (view.Cells, view.Unsent) = (cells, view.Unsent | SectionParts.Cells);
-        // Only a client's steps need to know of an empty cell at once.
-        if (table.IsReadBySteps || view.Viewer.IsReset)
-            view.MarkDue();
+        for (var seat = 0; seat < seats.Length; seat++)
+        {
+            if (seats[seat] is not { } viewpoint)
+                continue;
+            for (var level = 0; level < view.Cells.Levels; level++)
+                MoveWindow(view, seat, level, viewpoint.NextWindow(Definition, level, view.Cells[seat, level], mayLoad));
+        }
     }
 
     /// <summary>Moves a view of a table whose rows follow players.</summary>
@@ -233,6 +218,24 @@ internal abstract class Feed(Publisher publisher, Table table)
         (member.Channel = to).Members.Add(member);
         foreach (var view in to.Views.Except(from?.Views))
             view.Change(member, had: null, to.IsLoading);
+    }
+
+    private void MoveWindow(View view, int seat, int level, CellRange to)
+    {
+        var from = view.Cells[seat, level];
+        if (from == to)
+            return;
+        view.Cells[seat, level] = to;
+        foreach (var cell in from.Except(to))
+            Leave(view, Place.Of(cell, level));
+        foreach (var cell in to.Except(from))
+            Enter(view, Place.Of(cell, level));
+        if (level > 0)
+            return;
+        view.Unsent |= SectionParts.Cells;
+        // Only a client's steps need to know of an empty cell at once.
+        if (table.IsReadBySteps || view.Viewer.IsReset)
+            view.MarkDue();
     }
 
     private void Enter(View view, Place place)

@@ -45,6 +45,7 @@ internal sealed class Publisher : ITableVisitor<Feed>
     {
         _db = db;
         Output = output;
+        Sights = new SightRule(db, output);
         (_feeds, _changedTables) = (new Feed?[db.Tables.Length], new bool[db.Tables.Length]);
         for (var i = 0; i < _feeds.Length; i++)
         {
@@ -62,6 +63,8 @@ internal sealed class Publisher : ITableVisitor<Feed>
     Feed ITableVisitor<Feed>.Visit<TRow, TKey>(Table<TRow, TKey> table) => new Feed<TRow, TKey>(this, table);
 
     public ITransactorOutput Output { get; }
+
+    public SightRule Sights { get; }
 
     public ReliableTransactions Reliable { get; }
 
@@ -122,7 +125,7 @@ internal sealed class Publisher : ITableVisitor<Feed>
     {
         viewer.Views?.ForEach(static view => view.Feed.Close(view));
         viewer.Views = null;
-        viewer.At = null;
+        viewer.Viewpoints.HaveMoved = true;
         viewer.IsReset = true;
     }
 
@@ -160,6 +163,8 @@ internal sealed class Publisher : ITableVisitor<Feed>
     public void Flush(ulong transaction, List<RowChange> inFlight, long nowMs)
     {
         (FlushCount, _inFlight, HasBacklog) = (FlushCount + 1, inFlight, false);
+        foreach (var viewer in Viewers)
+            UpdateViewpoints(viewer);
         foreach (var feed in _feeds)
             feed?.Encode(_changedTables, Timeline.MovedMs, nowMs);
         Array.Clear(_changedTables);
@@ -246,6 +251,9 @@ internal sealed class Publisher : ITableVisitor<Feed>
         }
     }
 
+    private void UpdateViewpoints(Viewer viewer) =>
+        viewer.Viewpoints.Set(0, Viewpoint.Of(ViewpointOf(viewer.Player), Sights.Of(viewer.Player)));
+
     private void MoveViews(Viewer viewer, ulong transaction, long nowMs)
     {
         var mayLoad = viewer.Budget?.Loads.TryTake(0, nowMs) != false && viewer.Window is not { Room: <= 0 };
@@ -258,23 +266,19 @@ internal sealed class Publisher : ITableVisitor<Feed>
             OpenViews(viewer);
         }
 
-        // Ranges are whole units, so a move within one changes no cell.
-        Position? at = ViewpointOf(viewer.Player) is { } exact
-            ? Position.At(Math.Floor(exact.X), Math.Floor(exact.Y), Math.Floor(exact.Z))
-            : null;
-        if (at == viewer.At && viewer.NewNeighbours is null)
+        if (!viewer.Viewpoints.HaveMoved && viewer.NewNeighbours is null)
             return;
         // The durable rows of a player who has just left the fog still say where it was hiding.
         var isEarly = viewer.NeighboursAt > transaction;
         foreach (var view in viewer.Views!)
         {
-            if (view.Feed.Definition.Range > 0 && at is not null && at != viewer.At)
-                view.Feed.Follow(view, at.Value, mayLoad);
+            if (view.Feed.Definition.Range > 0 && viewer.Viewpoints.HaveMoved)
+                view.Feed.Follow(view, viewer.Viewpoints.Seats, mayLoad);
             if (view.Feed.Definition.FollowsPlayers && viewer.NewNeighbours is { } neighbours)
                 view.Feed.Follow(view, neighbours, mayLoad: !(isEarly && view.Feed.Definition.IsFogged));
         }
 
-        (viewer.At, viewer.NewNeighbours) = (mayLoad ? at : null, isEarly ? viewer.NewNeighbours : null);
+        (viewer.Viewpoints.HaveMoved, viewer.NewNeighbours) = (!mayLoad, isEarly ? viewer.NewNeighbours : null);
         HasBacklog |= !mayLoad;
     }
 
@@ -415,12 +419,12 @@ internal sealed class Publisher : ITableVisitor<Feed>
             return;
         }
 
-        var at = viewer.At is { } position ? Cell.Of(position, ranked[0].View.Feed.Definition.IsFlat) : default;
         for (var i = 0; i < ranked.Length; i++)
         {
             var (feed, member) = (ranked[i].View.Feed, ranked[i].Row.Member);
             var place = member.Channel.Place;
-            var distance = feed.Definition.Range > 0 && !place.IsPlayer ? place.Cell.DistanceTo(at) : 0;
+            var hasCell = feed.Definition.Range > 0 && !place.IsPlayer;
+            var distance = hasCell ? viewer.Viewpoints.CellsTo(place, feed.Definition.IsFlat) : 0;
             var age = 1 + FlushCount - ranked[i].Row.SinceFlush;
             _queue.Enqueue(i, -feed.PriorityOf(member.Entry) * age / (1 + distance));
         }
@@ -483,15 +487,7 @@ internal sealed class Publisher : ITableVisitor<Feed>
         if (parts.HasFlag(SectionParts.Clock))
             _sections.Varint((ulong)feed.ClockMs);
         if (parts.HasFlag(SectionParts.Cells))
-        {
-            foreach (
-                var edge in (ReadOnlySpan<long>)[view.Cells.LowX, view.Cells.HighX, view.Cells.LowZ, view.Cells.HighZ]
-            )
-            {
-                _sections.Signed((int)edge);
-            }
-        }
-
+            view.Cells.Write(_sections);
         if (parts.HasFlag(SectionParts.Timeline))
             WriteTimeline(view, room);
         _sections.Varint((ulong)view.Removed.Count);

@@ -1,9 +1,10 @@
 namespace Egregore.World.Replication;
 
 /// <summary>Where a row is relevant: in a cell, near a player, or everywhere (the default value).</summary>
-internal readonly record struct Place(ulong High, ulong Low, bool IsPlayer = false)
+/// <remarks>In a table with a radius, the cell is on a level of the <see cref="LooseGrid"/>.</remarks>
+internal readonly record struct Place(ulong High, ulong Low, bool IsPlayer = false, int Level = 0)
 {
-    public static Place Of(Cell cell) => new((ulong)cell.X, (ulong)cell.Z);
+    public static Place Of(Cell cell, int level) => new((ulong)cell.X, (ulong)cell.Z, Level: level);
 
     public static Place Of(PeerId player) => new(player.High, player.Low, IsPlayer: true);
 
@@ -120,7 +121,7 @@ internal sealed class View(Viewer viewer, Feed feed)
     public HashSet<Place> Places { get; } = [];
 
     /// <summary>In a table with cells, those among <see cref="Places"/>.</summary>
-    public CellRange Cells { get; set; } = CellRange.None;
+    public CellWindows Cells => field ??= new(feed.Definition.HasRadius ? LooseGrid.Levels : 1);
 
     /// <summary>By handle, the rows that the client has not been sent yet, or only in an older version.</summary>
     public Dictionary<int, PendingRow> Pending { get; } = [];
@@ -395,8 +396,7 @@ internal sealed class Viewer(ulong session, PeerId player)
     /// <summary>The views that have something to send.</summary>
     public List<View> DueViews { get; } = [];
 
-    /// <summary>Where it was when its views were last moved.</summary>
-    public Position? At { get; set; }
+    public Viewpoints Viewpoints { get; } = new();
 
     /// <summary>The last period of <see cref="Publisher.DistantRowsMs"/> in which it was sent distant rows.</summary>
     public long DistantPeriod { get; set; }

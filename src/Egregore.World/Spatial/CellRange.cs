@@ -14,10 +14,14 @@ internal readonly record struct CellRange(long LowX, long HighX, long LowZ, long
     /// <summary>
     /// The cells that reach within a distance of a position on both axes. The distance is in 1/256 unit.
     /// </summary>
-    public static CellRange Around(Position centre, long distance, bool isFlat)
+    public static CellRange Around(Position centre, long distance, bool isFlat) =>
+        Around(centre, distance, distance, isFlat);
+
+    /// <summary>The same, with a distance for each axis.</summary>
+    public static CellRange Around(Position centre, long alongX, long alongZ, bool isFlat)
     {
         var (x, z) = (centre.RawX, isFlat ? centre.RawY : centre.RawZ);
-        return new(OnAxis(x - distance), OnAxis(x + distance), OnAxis(z - distance), OnAxis(z + distance));
+        return new(OnAxis(x - alongX), OnAxis(x + alongX), OnAxis(z - alongZ), OnAxis(z + alongZ));
 
         static int OnAxis(long raw) => Cell.OnAxis((int)Math.Clamp(raw, int.MinValue, int.MaxValue));
     }

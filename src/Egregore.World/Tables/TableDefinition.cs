@@ -36,6 +36,15 @@ public abstract class TableDefinition
     /// <summary>How far rows with a cell are relevant, in units; 0 if everywhere.</summary>
     public int Range { get; internal set; }
 
+    /// <summary>How far a seat with a <see cref="Sight"/> can see its rows, in units.</summary>
+    internal int SightMax
+    {
+        get => Math.Max(field, Range);
+        set;
+    }
+
+    internal abstract bool HasRadius { get; }
+
     /// <summary>Whether each row goes only to its player and that player's viewers.</summary>
     public bool IsNearPlayer { get; private protected set; }
 
@@ -252,6 +261,8 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     internal override Type RowType => typeof(TRow);
 
     internal override string KeyType => Codec.Name;
+
+    internal override bool HasRadius => RadiusOf is not null;
 
     /// <summary>The area-of-interest cell of a row, or null.</summary>
     internal Func<TRow, Cell>? CellOf { get; private set; }

@@ -35,6 +35,9 @@ public interface ITransactorOutput
     /// </summary>
     void VisibilityFailed(string table, Exception exception) { }
 
+    /// <summary>The game's <c>SightOf</c> threw, which is a bug in the game. The seat has the default ranges.</summary>
+    void SightFailed(Exception exception) { }
+
     /// <summary>A reducer's observation of a player, for the host's cheat detectors.</summary>
     /// <param name="session">The session's id.</param>
     /// <param name="hitAfterMs">The value passed to <see cref="ReducerContext.ReportHit"/>, or null.</param>

@@ -53,6 +53,8 @@ public sealed class Replicator
     /// <inheritdoc cref="Publisher.RecordCounts"/>
     internal (long Encoded, long Sent) RecordCounts => _publisher.RecordCounts;
 
+    internal SightRule Sights => _publisher.Sights;
+
     /// <summary>The last transaction that a flush has covered.</summary>
     internal ulong FlushedTransaction { get; private set; }
 

@@ -5,6 +5,9 @@ internal sealed partial class Petri : Game
 {
     public const int Side = 400;
 
+    /// <summary>The width of a lens for which <see cref="SightOf"/> throws.</summary>
+    public const double BrokenLens = 13;
+
     [Table(Durable = false)]
     public partial record Pellet([Key] int Id, [Cell] Position At);
 
@@ -18,6 +21,29 @@ internal sealed partial class Petri : Game
     [Table]
     public partial record Finding([Key] int Id, string Text);
 
+    [Table(Range = 20)]
+    public partial record Crumb([Key] int Id, [Cell] Position At);
+
+    [Table]
+    public partial record Tag([Key, Nearby] PeerId Player);
+
+    [Table(Private = true, Name = "Lenses")]
+    public partial record Lens([Key] PeerId Player, double HalfWidth, double HalfHeight, Position? Centre);
+
+    /// <summary>If set, players see each other only within this distance.</summary>
+    public int? FogUnits { get; init; }
+
+    public int Zones { get; init; }
+
+    public override int ZoneCells => Zones;
+
+    public override int LocalPlayersMax => Zones == 0 ? 3 : 1;
+
+    public override int SpectatorsMax => 1;
+
+    protected override VisibilityRule? Visibility =>
+        FogUnits is { } units ? (_, from, _, to) => from.DistanceTo(to) < units : null;
+
     protected override IMotion Motion =>
         new TopDown
         {
@@ -25,6 +51,38 @@ internal sealed partial class Petri : Game
             Width = Side,
             Height = Side,
         };
+
+    protected override Sight? SightOf(PeerId seat) =>
+        Lenses.Find(seat) switch
+        {
+            null => null,
+            { HalfWidth: BrokenLens } => throw new InvalidOperationException("The lens is broken."),
+            var lens => new Sight(lens.HalfWidth, lens.HalfHeight) { Centre = lens.Centre },
+        };
+
+    protected override void OnJoin(ReducerContext ctx) => Tags.Put(new Tag(ctx.Sender));
+
+    [Reducer]
+    private void Zoom(ReducerContext ctx, PeerId seat, double halfWidth, double halfHeight) =>
+        Lenses.Put(new Lens(seat, halfWidth, halfHeight, null));
+
+    [Reducer]
+    private void Peek(ReducerContext ctx, PeerId seat, Position centre) => Lenses.Put(new Lens(seat, 10, 10, centre));
+
+    /// <summary>A call cannot carry such a number.</summary>
+    [Reducer]
+    private void ZoomToQuotient(ReducerContext ctx, PeerId seat, double dividend, double divisor) =>
+        Zoom(ctx, seat, dividend / divisor, dividend / divisor);
+
+    [Reducer]
+    private void Go(ReducerContext ctx, PeerId seat, Position to) => ctx.Teleport(seat, to);
+
+    [Reducer]
+    private void Drop(ReducerContext ctx, int id, Position at)
+    {
+        Pellets.Put(new Pellet(id, at));
+        Crumbs.Put(new Crumb(id, at));
+    }
 
     [Reducer]
     private void Scatter(ReducerContext ctx, int pellets = 0, int blobs = 0)

@@ -1,4 +1,6 @@
+using Egregore.Internal;
 using Egregore.Testing;
+using Egregore.World;
 using static Egregore.Server.Core.Tests.Replication.Petri;
 
 namespace Egregore.Server.Core.Tests.Replication;
@@ -49,6 +51,17 @@ public sealed class RadiusTests
 
         Assert.Single(Blobs.Touching(Position.At(-17 - reach, 0), 1));
         Assert.Empty(Blobs.Touching(Position.At(-17.01 - reach, 0), 1));
+    }
+
+    [Fact]
+    public void A_replay_finds_the_same_rows_of_a_table_that_is_not_durable()
+    {
+        _world.Call(Calls.Scatter(blobs: 300));
+        for (var x = 0; x < Side; x += 50)
+            _world.Call(Calls.Search(Position.At(x, 200), Position.At(x + 30, 210), 2));
+
+        Assert.All(_world.Rows<Finding>(), finding => Assert.NotEmpty(finding.Text));
+        Assert.True(JournalReplay.Run(WorldDefinition.Of(new Petri()), _world.Journal("")).IsEqual);
     }
 
     [Fact]

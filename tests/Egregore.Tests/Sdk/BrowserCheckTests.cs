@@ -108,6 +108,7 @@ public sealed class BrowserCheckTests : IDisposable
     [InlineData("", Tick + Bot)]
     [InlineData("", "[ServerOnly, Reducer] void Other(ReducerContext ctx) { }")]
     [InlineData("", "protected override int? TeamOf(PeerId player) => Hush();")]
+    [InlineData("", "protected override Sight? SightOf(PeerId seat) => Hush();")]
     [InlineData("", Coins + "; [Visibility] bool Sees(PeerId viewer, Coin coin) => Hush() > 0;")]
     [InlineData("", Coins + " { [Priority] public int Worth => Hush(); }")]
     [InlineData("", "public partial record Rules(int X = 0); void OnCreate(ReducerContext ctx, Rules r) => Hush();")]
