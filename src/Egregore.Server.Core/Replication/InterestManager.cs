@@ -83,6 +83,7 @@ internal sealed class InterestManager
     private readonly ushort[] _left;
     private readonly long[] _due;
     private readonly int[] _sizes;
+    private readonly Eye[] _eyes = new Eye[ProtocolLimits.SeatsMax];
     private int _freeHead;
     private int _enteredCount;
     private int _leftCount;
@@ -307,10 +308,18 @@ internal sealed class InterestManager
     /// <summary>Updates a viewer's relevant set, and the priorities in it.</summary>
     /// <param name="viewer">The viewer's handle.</param>
     /// <param name="rangeRaw">Narrows the radius for this viewer, in 1/256 unit.</param>
+    /// <param name="seats">
+    /// The further seats of its device, which must have positions. They are always relevant, and so is what they see.
+    /// A body's priority follows from the nearest seat that sees it.
+    /// </param>
     /// <returns>
     /// Whether the set has changed. <see cref="Entered"/> and <see cref="Left"/> list the changes.
     /// </returns>
-    public bool UpdateRelevance(ushort viewer, long rangeRaw = InterestGrid.Unlimited)
+    public bool UpdateRelevance(
+        ushort viewer,
+        long rangeRaw = InterestGrid.Unlimited,
+        ReadOnlySpan<Eye> seats = default
+    )
     {
         var interest = ViewerOf(viewer);
         _enteredCount = 0;
@@ -318,12 +327,14 @@ internal sealed class InterestManager
         if (!_grid.Contains(viewer))
             return false;
 
-        var eye = new Eye(viewer, rangeRaw);
-        var members = RankMembers(eye, interest);
+        _eyes[0] = new Eye(viewer, rangeRaw);
+        seats.CopyTo(_eyes.AsSpan(1));
+        var eyes = _eyes.AsSpan(0, 1 + seats.Length);
+        var members = RankMembers(eyes, interest);
         var free = _options.RelevantMax - members.Length;
-        var outsiders = FindOutsiders(eye, Math.Min(free + NearCount, _options.RelevantMax));
+        var outsiders = FindOutsiders(eyes, Math.Min(free + NearCount, _options.RelevantMax));
         interest.NearRank = RankAt(NearCount, members, outsiders);
-        var focusRank = RankAt(_options.Focus, members, outsiders);
+        var focusRank = RankAt(_options.Focus + seats.Length, members, outsiders);
         foreach (var rank in outsiders)
         {
             if (_enteredCount >= free)
@@ -527,17 +538,42 @@ internal sealed class InterestManager
     /// <summary>Hysteresis: a relevant body stays until it is an eighth beyond the range.</summary>
     private static long Outer(long range) => range + (range / 8);
 
+    /// <summary>Adds a rank to a sorted list, which loses its last one if it is full. Returns its new length.</summary>
+    private static int InsertSorted(Span<long> ranks, int count, long rank)
+    {
+        count = Math.Min(count + 1, ranks.Length);
+        var at = count - 1;
+        for (; at > 0 && ranks[at - 1] > rank; at--)
+            ranks[at] = ranks[at - 1];
+        ranks[at] = rank;
+        return count;
+    }
+
     private long RangeOf(Eye eye) => IsRangeUnlimited ? Range : Math.Min(eye.RangeRaw, Range);
 
-    /// <summary>The sorted ranks of the members that the viewer can still see.</summary>
-    private Span<long> RankMembers(Eye eye, InterestViewer interest)
+    /// <summary>A body's rank from the nearest eye that sees it; 0 if none does.</summary>
+    private long RankFrom(ReadOnlySpan<Eye> eyes, ushort other, bool isMember)
     {
-        var (viewer, count, range) = (eye.Handle, 0, Outer(RangeOf(eye)));
+        var nearest = 0L;
+        foreach (var eye in eyes)
+        {
+            var (rank, range) = (_grid.RankOf(other, eye.Handle), isMember ? Outer(RangeOf(eye)) : RangeOf(eye));
+            var isNearer = rank >> 16 <= range * range && (nearest == 0 || rank < nearest);
+            if (isNearer && (other == eye.Handle || IsVisible?.Invoke(eye.Handle, other) != false))
+                nearest = rank;
+        }
+
+        return nearest;
+    }
+
+    /// <summary>The sorted ranks of the members that the viewer can still see.</summary>
+    private Span<long> RankMembers(ReadOnlySpan<Eye> eyes, InterestViewer interest)
+    {
+        var count = 0;
         foreach (ref var other in interest.Members)
         {
-            var rank = _grid.RankOf(other.Handle, viewer);
-            var isInRange = other.Generation == _generations[other.Handle] && rank >> 16 <= range * range;
-            if (isInRange && IsVisible?.Invoke(viewer, other.Handle) != false)
+            var isThere = other.Generation == _generations[other.Handle];
+            if (isThere && RankFrom(eyes, other.Handle, isMember: true) is not 0 and var rank)
                 _scratch[count++] = _ranks[other.Handle] = rank;
         }
 
@@ -546,22 +582,30 @@ internal sealed class InterestManager
     }
 
     /// <summary>The sorted ranks of the nearest visible bodies that are not members.</summary>
-    private Span<long> FindOutsiders(Eye eye, int countMax)
+    private Span<long> FindOutsiders(ReadOnlySpan<Eye> eyes, int countMax)
     {
-        var viewer = eye.Handle;
         var nearest = _outsiders.AsSpan(0, countMax);
         var count = 0;
-        foreach (var rank in _grid.Around(viewer, RangeOf(eye)))
+        foreach (var seat in eyes[1..])
         {
-            // The game's rule is the most expensive test, and most of a crowd never reaches it.
-            var isCandidate = (count < countMax || rank < nearest[^1]) && _ranks[(ushort)rank] == 0;
-            if (!isCandidate || IsVisible?.Invoke(viewer, (ushort)rank) == false)
-                continue;
-            count = Math.Min(count + 1, countMax);
-            var at = count - 1;
-            for (; at > 0 && nearest[at - 1] > rank; at--)
-                nearest[at] = nearest[at - 1];
-            nearest[at] = rank;
+            // At the distance 0, a rank is a handle.
+            if (_ranks[seat.Handle] == 0 && (count < countMax || seat.Handle < nearest[^1]))
+                count = InsertSorted(nearest, count, seat.Handle);
+        }
+
+        foreach (var eye in eyes)
+        {
+            foreach (var rank in _grid.Around(eye.Handle, RangeOf(eye)))
+            {
+                // The game's rule is the most expensive test, and most of a crowd never reaches it.
+                var other = (ushort)rank;
+                var isCandidate = (count < countMax || rank < nearest[^1]) && _ranks[other] == 0;
+                if (!isCandidate || other == eyes[0].Handle || RankFrom(eyes, other, isMember: false) != rank)
+                    continue;
+                // Two seats may be equally near.
+                if (eyes.Length == 1 || !nearest[..count].Contains(rank))
+                    count = InsertSorted(nearest, count, rank);
+            }
         }
 
         return nearest[..count];

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Egregore.Protocol;
 using Egregore.Server.Core.Links;
 using Egregore.Server.Core.Sessions;
@@ -36,6 +37,7 @@ internal sealed class NeighbourSender(
 
     private readonly InterestManager _interest = bodies.Interest;
     private readonly long _sightRangeRaw = (long)settings.Game.SightRange * Position.RawPerUnit;
+    private readonly List<Eye> _seats = [];
     private readonly bool _hasNearbyTables = settings.Definition.Tables.Any(table => table.FollowsPlayers);
 
     /// <summary>Whether this tick sends a session's connection the first players in sight.</summary>
@@ -76,9 +78,11 @@ internal sealed class NeighbourSender(
         foreach (var rank in _interest.CloseViewersOf(seat.Handle))
         {
             if (bodies[(ushort)rank] is ClientSeat viewer)
-                viewer.PartState<State>().IsStale = true;
+                Invalidate(viewer.Session);
         }
 
+        if (seat is ClientSeat { Session: { IsLocalPlayer: true } further })
+            Invalidate(further);
         bodies.StayBusy();
     }
 
@@ -117,6 +121,12 @@ internal sealed class NeighbourSender(
         viewer.NeighboursAt = bodies.HidesPlayers ? transactor.Simulation.Transaction : 0;
     }
 
+    private static void Invalidate(Session session)
+    {
+        session.PartState<State>().IsStale = true;
+        session.Device.PartState<State>().IsStale = true;
+    }
+
     /// <summary>Updates the session's relevant set if it is time to. Returns whether that has changed.</summary>
     private bool TryUpdate(Session session, State state, long nowMs)
     {
@@ -132,8 +142,18 @@ internal sealed class NeighbourSender(
     private bool UpdateRelevance(Session session)
     {
         var range = RangeRawOf(session.Seat);
-        session.PartState<State>().IsNarrowed = range < _sightRangeRaw;
-        return _interest.UpdateRelevance(session.Seat.Handle, range);
+        var isNarrowed = range < _sightRangeRaw;
+        _seats.Clear();
+        for (var number = 1; number < session.LocalPlayers.Length; number++)
+        {
+            if (session.FindSeat(number)?.Seat is not { } seat || !bodies.TryPosition(seat, out _, out _, out _))
+                continue;
+            _seats.Add(new Eye(seat.Handle, RangeRawOf(seat)));
+            isNarrowed |= _seats[^1].RangeRaw < _sightRangeRaw;
+        }
+
+        session.PartState<State>().IsNarrowed = isNarrowed;
+        return _interest.UpdateRelevance(session.Seat.Handle, range, CollectionsMarshal.AsSpan(_seats));
     }
 
     /// <summary>The radius around a seat that contains its sight, in 1/256 unit.</summary>

@@ -45,7 +45,7 @@ public sealed class ClientCache
         _watches = new TableWatch[Db.Tables.Length];
         foreach (var table in Db.Tables)
         {
-            table.Known = CellRange.None;
+            table.Known = [];
             _watches[table.Definition.Ordinal] = new TableWatch(table);
         }
     }
@@ -122,7 +122,7 @@ public sealed class ClientCache
     {
         Predictor.IsOn = false;
         foreach (var table in Db.Tables)
-            table.Known = table.Definition.IsSimulated ? CellRange.All : table.Known;
+            table.Known = table.Definition.IsSimulated ? [CellRange.All] : table.Known;
         _replica = replica ?? new Replica(Db, _self) { Failed = OnReplicaFailed, Seats = Predictor.Seats };
         Db.SimulationState = _replica.Simulation;
         return _replica;

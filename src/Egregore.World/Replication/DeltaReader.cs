@@ -175,7 +175,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
                 continue;
             table.DeleteAll();
             // The delta says which cells it covers.
-            table.Known = table.Definition is { Range: > 0, IsSimulated: false } ? CellRange.None : CellRange.All;
+            table.Known = table.Definition is { Range: > 0, IsSimulated: false } ? [] : [CellRange.All];
         }
     }
 
@@ -199,8 +199,9 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         Advance(section, clockMs);
         if (parts.HasFlag(SectionParts.Cells))
         {
-            var cells = new CellRange(reader.Signed(), reader.Signed(), reader.Signed(), reader.Signed());
-            table?.Known = table.Definition.IsSimulated ? CellRange.All : cells;
+            if (CellWindows.Read(ref reader) is not { } windows)
+                return false;
+            table?.Known = table.Definition.IsSimulated ? [CellRange.All] : windows;
         }
 
         _ownRows.Clear();

@@ -115,10 +115,14 @@ internal abstract class Feed(Publisher publisher, Table table)
     {
         for (var seat = 0; seat < seats.Length; seat++)
         {
-            if (seats[seat] is not { } viewpoint)
+            // A player who is nowhere keeps its last view. A further seat may have left.
+            if (seat == 0 && seats[seat] is null)
                 continue;
             for (var level = 0; level < view.Cells.Levels; level++)
-                MoveWindow(view, seat, level, viewpoint.NextWindow(Definition, level, view.Cells[seat, level], mayLoad));
+            {
+                var next = seats[seat]?.NextWindow(Definition, level, view.Cells[seat, level], mayLoad);
+                MoveWindow(view, seat, level, next ?? CellRange.None);
+            }
         }
     }
 
@@ -227,7 +231,11 @@ internal abstract class Feed(Publisher publisher, Table table)
             return;
         view.Cells[seat, level] = to;
         foreach (var cell in from.Except(to))
-            Leave(view, Place.Of(cell, level));
+        {
+            if (!view.Cells.Contains(cell, level))
+                Leave(view, Place.Of(cell, level));
+        }
+
         foreach (var cell in to.Except(from))
             Enter(view, Place.Of(cell, level));
         if (level > 0)
@@ -240,8 +248,8 @@ internal abstract class Feed(Publisher publisher, Table table)
 
     private void Enter(View view, Place place)
     {
-        view.Places.Add(place);
-        Listen(view, place);
+        if (view.Places.Add(place))
+            Listen(view, place);
     }
 
     private void Leave(View view, Place place)

@@ -251,8 +251,18 @@ internal sealed class Publisher : ITableVisitor<Feed>
         }
     }
 
-    private void UpdateViewpoints(Viewer viewer) =>
-        viewer.Viewpoints.Set(0, Viewpoint.Of(ViewpointOf(viewer.Player), Sights.Of(viewer.Player)));
+    private void UpdateViewpoints(Viewer viewer)
+    {
+        var count = Math.Min(1 + viewer.Seats.Count, ProtocolLimits.SeatsMax);
+        for (var i = 0; i < count; i++)
+        {
+            var seat = i == 0 ? viewer.Player : viewer.Seats[i - 1].Player;
+            viewer.Viewpoints.Set(i, Viewpoint.Of(ViewpointOf(seat), Sights.Of(seat)));
+        }
+
+        for (var i = count; i < viewer.Viewpoints.Seats.Length; i++)
+            viewer.Viewpoints.Set(i, null);
+    }
 
     private void MoveViews(Viewer viewer, ulong transaction, long nowMs)
     {

@@ -47,14 +47,23 @@ public abstract class Table
     internal bool IsFirstOfType { get; set; }
 
     /// <summary>The cells in which this copy is complete. The server has all rows.</summary>
-    internal CellRange Known { get; set; } = CellRange.All;
+    internal CellRange[] Known { get; set; } = [CellRange.All];
 
     /// <summary>
     /// Whether all rows of a cell are present: always on the server, and in a client's copy once the server has sent
     /// them. Until then, a missing row may still exist.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public bool Knows(Cell cell) => Known.Contains(cell);
+    public bool Knows(Cell cell)
+    {
+        foreach (var cells in Known)
+        {
+            if (cells.Contains(cell))
+                return true;
+        }
+
+        return false;
+    }
 
     /// <summary>
     /// The row with its smoothed fields as a player has drawn them; without a history, as in <see cref="SeenRows"/>.

@@ -1,7 +1,17 @@
 // Measures the parts of a delta without applying it. docs/reference/server-protocol.md describes the format.
 import { camelCase, type GameDescription } from '../client/description';
 import { fromUtf8, viewOf } from '../interop/bytes';
-import { HAS_CELLS, HAS_CLOCK, HAS_LAYOUT, HAS_STEP, HAS_TIMELINE, MORE_MASKS, PART_BITS, Reader } from '../thin/delta';
+import {
+  HAS_CELLS,
+  HAS_CLOCK,
+  HAS_LAYOUT,
+  HAS_STEP,
+  HAS_TIMELINE,
+  MORE_MASKS,
+  PART_BITS,
+  Reader,
+  WINDOW_EDGES,
+} from '../thin/delta';
 import type { Share } from './share';
 
 /** Where a template's vtable has its first field. */
@@ -76,7 +86,8 @@ export class DeltaMeter {
       else if (!layouts.has(head >> PART_BITS)) layouts = new Map([...this.#earlier(), ...layouts]);
       const layout = layouts.get(head >> PART_BITS);
       if (!layout) throw new RangeError('A delta has a table without a layout.');
-      skip(reader, (head & HAS_CLOCK ? 1 : 0) + (head & HAS_CELLS ? 4 : 0));
+      if (head & HAS_CLOCK) skip(reader, 1);
+      if (head & HAS_CELLS) skip(reader, WINDOW_EDGES * reader.varint());
       const fields = new Map<string, number>();
       if (head & HAS_TIMELINE) {
         // The marks of the player's own rows, and the last versions of deleted ones.

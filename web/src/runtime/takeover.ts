@@ -1,7 +1,7 @@
 import type { Identity } from '../client/core';
 import { concat, viewOf } from '../interop/bytes';
 import type { ThinCore } from '../thin/core';
-import { HAS_CELLS, HAS_CLOCK, HAS_LAYOUT, MORE_MASKS, PART_BITS } from '../thin/delta';
+import { HAS_CELLS, HAS_CLOCK, HAS_LAYOUT, MORE_MASKS, PART_BITS, WINDOW_EDGES } from '../thin/delta';
 import { SNAPSHOT_HEADER_BYTES } from '../thin/visible';
 import { Kind } from '../wire/egregore_generated';
 import * as wire from '../wire/messages';
@@ -68,6 +68,7 @@ function* repeatRows({ cache }: ThinCore): Iterable<Uint8Array> {
     varint((number << PART_BITS) | HAS_LAYOUT | HAS_CLOCK | (cells ? HAS_CELLS : 0));
     raw(layout);
     varint(clockMs);
+    if (cells) varint(cells.length / WINDOW_EDGES);
     cells?.forEach(signed);
     [0, rows.size].forEach(varint);
     let last = 0;

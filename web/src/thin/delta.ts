@@ -4,6 +4,8 @@ import { concat, fromUtf8, viewOf } from '../interop/bytes';
 
 /** What a section has before its rows. The table's number is above these bits. */
 export const [HAS_LAYOUT, HAS_CLOCK, HAS_CELLS, HAS_TIMELINE] = [1, 2, 4, 8];
+/** The numbers of one window of cells. */
+export const WINDOW_EDGES = 4;
 export const PART_BITS = 4;
 /** Before a last version: the client never got the row. A higher number is a handle, plus 2. */
 const BRIEF_ROW = 1;
@@ -120,7 +122,7 @@ export class Section {
       row.isOwn = false;
     };
     if (parts & HAS_CLOCK) this.#advance(reader.varint(), mark);
-    if (parts & HAS_CELLS) this.cells = Array.from({ length: 4 }, () => reader.signed());
+    if (parts & HAS_CELLS) this.cells = readCells(reader);
     const own = parts & HAS_TIMELINE ? this.#readTimeline(reader, readRow, listener) : undefined;
     for (let left = reader.varint(), handle = 0; left > 0; left--) {
       const row = this.rows.get((handle += reader.signed()))!;
@@ -223,4 +225,11 @@ function readTail(reader: Reader, before: Uint8Array): Uint8Array {
     at += run.length;
   }
   return tail;
+}
+
+/** The edges of all windows, one window for each seat. A count beyond the end of the delta makes the reader throw. */
+function readCells(reader: Reader): number[] {
+  const edges: number[] = [];
+  for (let left = WINDOW_EDGES * reader.varint(); left > 0; left--) edges.push(reader.signed());
+  return edges;
 }
