@@ -141,6 +141,19 @@ internal static class Actions
                 Features.Spectators
             ),
             Call(4, (_, token) => Badges.Calls.Shine(token), Features.NearbyRows),
+            Call(
+                8,
+                (turn, token) => Optics.Calls.Zoom(token, turn.Player(), turn.Number(-10, 70), turn.Number(0, 70)),
+                Features.Sights
+            ),
+            Call(2, (turn, token) => Optics.Calls.Gaze(token, turn.Place()), Features.Sights),
+            Call(8, (turn, token) => Optics.Calls.Blow(token, turn.Place(), 1 << turn.Number(0, 9)), Features.Sights),
+            Call(
+                5,
+                (turn, token) => Optics.Calls.Resize(token, turn.TokenOf("blow"), turn.Place(), 1 << turn.Number(0, 9)),
+                Features.Sights
+            ),
+            Call(2, (turn, token) => Optics.Calls.Poke(token, turn.Place()), Features.Sights),
             Call(4, (turn, token) => Sparks.Calls.Spark(token, turn.Number(0, 40)), Features.FastRows),
             Call(
                 6,

@@ -5,7 +5,7 @@ namespace Egregore.Simulator;
 /// To add a feature, give it a flag here, rules in <see cref="MatrixGame"/>, and steps in <see cref="Actions"/>.
 /// </remarks>
 [Flags]
-internal enum Features
+internal enum Features : long
 {
     None = 0,
 
@@ -53,6 +53,9 @@ internal enum Features
 
     /// <summary>Strangers link only if they agree, and there is a TURN server.</summary>
     PublicServer = 1 << 30,
+
+    /// <summary>Seats have their own sights, and rows have a radius.</summary>
+    Sights = 1L << 31,
 }
 
 /// <summary>Which features a game can combine.</summary>
@@ -93,6 +96,7 @@ internal static class Matrix
         (Features.DelayedSpectators, Features.Replays | Features.Spectators, Features.None),
         (Features.Fog, Features.Motion, Features.Rollback),
         (Features.NearbyRows, Features.Motion, Features.None),
+        (Features.Sights, Features.Motion, Features.None),
         (Features.FastRows, Features.Motion, Features.None),
         (Features.Areas, Features.Motion, Features.None),
         (Features.Saves, Features.Rooms, Features.Zones),

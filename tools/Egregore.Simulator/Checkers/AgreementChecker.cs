@@ -2,15 +2,15 @@ using Egregore.Protocol;
 using Egregore.Server.Core;
 using Egregore.Simulator.Devices;
 using Egregore.Testing;
+using Egregore.World;
 
 namespace Egregore.Simulator.Checkers;
 
 /// <summary>Checks <see cref="Property.Liveness"/>: what one client has, against what its server has.</summary>
 internal sealed class AgreementChecker(TestWorld test, Features features, Operator admin, ServerRows server)
 {
-    // Neighbours are sent with less precision, and relevance has a margin.
+    // Neighbours are sent with less precision.
     private const double PositionErrorMax = 0.5;
-    private const double RangeMargin = 2;
 
     public Failure? Check(HonestDevice device)
     {
@@ -141,6 +141,7 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
         var rumours = ServerRows.In<Secrets.Rumour>(db).Where(rumour => device.IsOwn(rumour.Player));
         var flock = ServerRows.In<Flocks.Sheep>(db).ToDictionary(sheep => sheep.Id);
         var homes = server.Owned<Economy.Purse>().Where(one => ServerRows.RoomOf(one.World) == device.Room);
+        var sights = SightsOf(device, player, world);
         return Whole<Economy.Purse>()
             ?? Whole<Economy.Receipt>()
             ?? Whole<Timers.Deposit>()
@@ -153,13 +154,14 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
             ?? Compare(ServerRows.In<Flocks.Sheep>(client).Select(Unrounded), flock.Values, sheep => IsNear(sheep.At))
             ?? Part<Economy.Pile>(pile => IsNear(pile.At))
             ?? Part<Timers.Tree>(tree => IsNear(tree.At))
+            ?? Part<Optics.Bubble>(one => sights.Exists(by => by.SeesRow(one.At, WorldLimits.RangeDefault, one.Radius)))
             ?? Resting<Pawns.Hero>(hero => hero.Player, hero => hero.At)
             ?? Resting<Pawns.Cart>(cart => cart.Driver, cart => cart.At)
-            ?? Part<Badges.Badge>(badge => IsViewer(badge.Player) || IsNeighbour(badge.Player))
+            ?? Part<Badges.Badge>(badge => IsSeated(badge.Player) || IsNeighbour(badge.Player))
             ?? Seen(cards.Select(card => card with { Back = "" }), card => IsSeated(card.Player))
             ?? Seen(letters, letter => IsSeated(confidants[letter.Author]))
-            ?? Seen(briefings, briefing => IsViewer(briefing.Player))
-            ?? Seen(rumours, rumour => IsViewer(rumour.Player))
+            ?? Seen(briefings, briefing => IsFirstSeat(briefing.Player))
+            ?? Seen(rumours, rumour => IsSeated(rumour.Player))
             ?? Seen(server.Shared<Bank.Wallet>(), wallet => IsSeated(wallet.Player))
             ?? Seen(server.Shared<Bank.Jackpot>(), _ => true)
             // A zone's copies of its neighbours' rows.
@@ -180,7 +182,9 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
             Compare(
                 ServerRows.In<TRow>(client).Where(row => BotSeats.Find(db, seatOf(row)) is null),
                 ServerRows.In<TRow>(db),
-                row => IsViewer(seatOf(row)) && (player.ClientCore.Cache.Predictor.IsOn || IsNear(placeOf(row)))
+                row =>
+                    (IsFirstSeat(seatOf(row)) && player.ClientCore.Cache.Predictor.IsOn)
+                    || (IsSeated(seatOf(row)) && IsNear(placeOf(row)))
             );
 
         // A client's extrapolation may be off by one step, and is rounded.
@@ -196,13 +200,26 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
             !player.ClientCore.IsSpectator
             && (seat == device.Id || player.ClientCore.Seats.Joined.Any(joined => joined.Id == seat));
 
-        // Further seats share the first one's sight.
-        bool IsViewer(PeerId seat) => seat == device.Id && IsSeated(seat);
+        // Team rules follow the first seat.
+        bool IsFirstSeat(PeerId seat) => seat == device.Id && IsSeated(seat);
 
         bool IsNeighbour(PeerId other) => player.ClientCore.FindNeighbour(other) is not null;
 
         bool IsNear(Position at) =>
-            !features.Has(Features.Motion) || player.Position.DistanceTo(at) < Economy.PileRange - RangeMargin;
+            !features.Has(Features.Motion) || sights.Exists(by => by.SeesRow(at, Economy.PileRange, radius: 0));
+    }
+
+    private List<SeatSight> SightsOf(HonestDevice device, TestPlayer player, WorldAuthority world)
+    {
+        var lenses = ServerRows.In<Optics.Lens>(world.Transactor.Db).ToDictionary(lens => lens.Player);
+        List<SeatSight> sights = [new(player.Position, lenses.GetValueOrDefault(device.Id))];
+        foreach (var seat in player.ClientCore.Seats.Joined)
+        {
+            if (test.PositionOf(seat.Id, device.WorldName) is { } at)
+                sights.Add(new(at, lenses.GetValueOrDefault(seat.Id)));
+        }
+
+        return sights;
     }
 
     private (string, string)? FindWrongPosition(HonestDevice device, TestPlayer player, WorldAuthority world)
@@ -219,7 +236,7 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
     {
         if (!features.Has(Features.Motion))
             return null;
-        var here = player.Position;
+        var (here, sights) = (player.Position, SightsOf(device, player, world));
         foreach (var (name, home) in server.Worlds.Where(one => ServerRows.RoomOf(one.Name) == device.Room))
         {
             var others = home.Sessions.All.Where(one => one is { IsSpectator: false, Connection: not null });
@@ -227,7 +244,7 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
             {
                 var there = test.PositionOf(other, name).GetValueOrDefault();
                 var seen = player.PositionOf(other);
-                if (seen is null && IsInSight(here, other, there) && !IsStranded(home, other))
+                if (seen is null && IsInSight(sights, other, there) && !IsStranded(home, other))
                     return ("a client does not see a player near it", $"{other} at {there}, from {here}");
                 if (seen?.DistanceTo(there) > PositionErrorMax)
                     return ("a client sees a player in the wrong place", $"{other} at {seen} instead of {there}");
@@ -239,7 +256,7 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
             )
             {
                 var there = test.PositionOf(bot, name).GetValueOrDefault();
-                if (player.PositionOf(bot) is null && IsInSight(here, bot, there) && !IsStranded(home, bot))
+                if (player.PositionOf(bot) is null && IsInSight(sights, bot, there) && !IsStranded(home, bot))
                     return ("a client does not see a bot near it", $"{bot} at {there}, from {here}");
             }
         }
@@ -254,8 +271,8 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
             ? ("a client sees a player who has gone", $"{gone.Peer}")
             : null;
 
-    private bool IsInSight(Position here, PeerId other, Position there) =>
+    private bool IsInSight(List<SeatSight> sights, PeerId other, Position there) =>
         features.Has(Features.Fog)
-            ? !MatrixGame.IsCloaked(other) && here.DistanceTo(there) < (MatrixGame.Sight / 2) - RangeMargin
-            : here.DistanceTo(there) < MatrixGame.Sight - RangeMargin;
+            ? !MatrixGame.IsCloaked(other) && sights.Exists(by => by.SeesBody(there, MatrixGame.Sight / 2))
+            : sights.Exists(by => by.SeesBody(there, MatrixGame.Sight));
 }

@@ -95,6 +95,7 @@ internal sealed partial class MatrixGame : Game
             .. With(Features.HiddenRows, new Secrets()),
             .. With(Features.Spectators, new Press()),
             .. With(Features.NearbyRows, new Badges { HasFog = Has(Features.Fog) }),
+            .. With(Features.Sights, new Optics()),
             .. With(Features.FastRows, new Sparks()),
             .. With(Features.SharedTables, new Bank()),
             .. With(Features.Rooms, new Referee()),
@@ -124,6 +125,8 @@ internal sealed partial class MatrixGame : Game
     public static bool IsCloaked(PeerId player) => player.Low % 4 == 0;
 
     protected override int? TeamOf(PeerId player) => Secrets.TeamOf(player);
+
+    protected override Sight? SightOf(PeerId seat) => Has(Features.Sights) ? Optics.SightOf(seat) : null;
 
     protected override MatchRules OnMatch(ReducerContext ctx) =>
         Has(Features.RatedMatches)
