@@ -54,7 +54,9 @@ public sealed class Controls<[DynamicallyAccessedMembers(MotionLayout.Members)] 
 
     /// <summary>The field with which an NPC walks: the first order or stick.</summary>
     private MotionField? Steered =>
-        field ??= InputFields.FirstOrDefault(static one => IsOrder(one) || one.Analog == AnalogKind.Stick);
+        field ??= InputFields.FirstOrDefault(static one =>
+            IsOrder(one) || one.Analog is AnalogKind.Stick or AnalogKind.FineStick
+        );
 
     /// <inheritdoc/>
     protected override double ReachPerTick => 1;

@@ -18,6 +18,11 @@ internal sealed class InputQuantizer(IMotion motion)
     // A stick moves to a point that is nearer by this much, of 127. A thumb must tremble as far to move it back.
     private const int StickMargin = 16;
 
+    private const int FineDirections = 192;
+
+    // A fine stick turns when the sample is this far to its side, of 127. That is 2 degrees at full tilt.
+    private const double FineMargin = 4.5;
+
     // A stick starts at this tilt, and stops at half of it. It is small, since most devices add their own.
     private const int DeadZone = 8;
 
@@ -54,8 +59,8 @@ internal sealed class InputQuantizer(IMotion motion)
         foreach (var field in _fields)
         {
             var (at, size) = (field.Offset, field.SizeBytes);
-            if (field.Analog is AnalogKind.Axis or AnalogKind.Stick)
-                RoundStick(at, hasY: field.Analog == AnalogKind.Stick);
+            if (field.Analog is AnalogKind.Axis or AnalogKind.Stick or AnalogKind.FineStick)
+                RoundStick(at, field.Analog);
             if (!IsAngle(field))
                 hasChanged |= !_next.AsSpan(at, size).SequenceEqual(_held.AsSpan(at, size));
         }
@@ -74,9 +79,10 @@ internal sealed class InputQuantizer(IMotion motion)
 
     private static bool IsAngle(MotionField field) => field.Analog is AnalogKind.Aim or AnalogKind.Look;
 
-    private void RoundStick(int at, bool hasY)
+    private void RoundStick(int at, AnalogKind kind)
     {
-        const double Sector = Math.Tau / StickDirections;
+        var (hasY, isFine) = (kind != AnalogKind.Axis, kind == AnalogKind.FineStick);
+        var sector = Math.Tau / (isFine ? FineDirections : StickDirections);
         var (sample, held) = (Read(_next), Read(_held));
         if (sample == held)
             return;
@@ -84,19 +90,25 @@ internal sealed class InputQuantizer(IMotion motion)
         var scale = Math.Min(1, sbyte.MaxValue / Math.Sqrt((x * x) + (y * y)));
         var tilt = Distance(default);
         var length = Math.Round(tilt / sbyte.MaxValue * StickLengths) / StickLengths;
-        var angle = Math.Round(DeterministicMath.Atan2(y, x) / Sector) * Sector;
+        var angle = Math.Round(DeterministicMath.Atan2(y, x) / sector) * sector;
         var stick = sample;
         if (tilt >= RoundedTiltMin)
             stick = Stick.Of(length * DeterministicMath.Cos(angle), length * DeterministicMath.Sin(angle));
         if (tilt < (held == default ? DeadZone : DeadZone / 2))
             stick = default;
-        else if (held != default && Distance(held) <= Distance(stick) + StickMargin)
+        else if (held != default && Distance(held) <= Distance(stick) + StickMargin && !(isFine && HasTurned()))
             stick = held;
         _next[at] = (byte)stick.X;
         if (hasY)
             _next[at + 1] = (byte)stick.Y;
 
         Stick Read(byte[] input) => new((sbyte)input[at], hasY ? (sbyte)input[at + 1] : default);
+
+        bool HasTurned()
+        {
+            var heldTilt = Math.Sqrt((held.X * held.X) + (held.Y * held.Y));
+            return scale * Math.Abs((x * held.Y) - (y * held.X)) > FineMargin * heldTilt;
+        }
 
         double Distance(Stick to)
         {

@@ -32,4 +32,7 @@ public enum AnalogKind
 
     /// <summary>An angle of 16 bits, in 2,048 steps for a turn, as a first-person view needs.</summary>
     Look,
+
+    /// <summary>An <c>sbyte</c>, which forms a <see cref="Egregore.FineStick"/> with the next one.</summary>
+    FineStick,
 }

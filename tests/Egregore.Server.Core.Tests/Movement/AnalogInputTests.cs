@@ -67,6 +67,35 @@ public sealed partial class AnalogInputTests
         double Tremble() => (random.NextDouble() - 0.5) * 0.08;
     }
 
+    [Theory]
+    [InlineData(1.0, 2.6)]
+    [InlineData(0.66, 3.8)]
+    public void A_fine_stick_follows_a_mouse_closely_and_ignores_its_trembling(double tilt, double degreesMax)
+    {
+        var (quantizer, random) = (new InputQuantizer(new Controls<FineStick>()), new Random(1));
+        for (var degrees = 0.0; degrees < 360; degrees += 0.7)
+        {
+            var (sin, cos) = Math.SinCos(double.DegreesToRadians(degrees));
+            var sent = Send(tilt * cos, tilt * sin);
+            var off = double.RadiansToDegrees(Math.Atan2(sent.Y, sent.X)) - degrees;
+            Assert.InRange(Math.IEEERemainder(off, 360), -degreesMax, degreesMax);
+        }
+
+        // Two pixels of a full tilt of 200.
+        var held = Enumerable.Range(0, 200).Select(_ => Send((0.6 * tilt) + Tremble(), (0.8 * tilt) + Tremble()));
+        Assert.InRange(held.Distinct().Count(), 1, 2);
+        Assert.Equal(default, Send(0, 0));
+
+        double Tremble() => (random.NextDouble() - 0.5) * 0.02;
+
+        FineStick Send(double x, double y)
+        {
+            var sample = FineStick.Of(x, y);
+            var sent = quantizer.Apply([(byte)sample.X, (byte)sample.Y]);
+            return new((sbyte)sent[0], (sbyte)sent[1]);
+        }
+    }
+
     [Fact]
     public void No_bytes_make_a_stick_or_an_aim_longer_than_1()
     {
