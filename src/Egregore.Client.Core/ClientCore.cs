@@ -568,9 +568,9 @@ public sealed class ClientCore
             Cache.RaiseChanges();
     }
 
-    internal void OnCorrection(uint tick, ReadOnlySpan<byte> correction)
+    internal void OnCorrection(uint tick, ReadOnlySpan<byte> correction, bool isDatagram)
     {
-        Stats.Corrections += Player.OnCorrection(MotionClock.Expand(tick, Player.Tick), correction) ? 1 : 0;
+        Stats.Corrections += Player.OnCorrection(MotionClock.Expand(tick, Player.Tick), correction, isDatagram) ? 1 : 0;
         if (Budget.Level == PredictionLevel.Full)
             Server.DoubtClock();
     }

@@ -98,7 +98,7 @@ public sealed class LocalSeat
     }
 
     /// <summary>Returns false if the message is malformed.</summary>
-    internal bool Receive(Kind kind, uint sequence, ReadOnlySpan<byte> payload)
+    internal bool Receive(Kind kind, uint sequence, ReadOnlySpan<byte> payload, bool isDatagram)
     {
         var (tick, stateBytes) = (MotionClock.Expand(sequence, Motion.Tick), _client.Rules.StateSizeBytes);
         switch (kind)
@@ -112,7 +112,7 @@ public sealed class LocalSeat
                 Motion.OnWelcome(welcome);
                 return true;
             case Kind.Motion when payload.Length > stateBytes:
-                _client.Stats.Corrections += Motion.OnCorrection(tick, payload) ? 1 : 0;
+                _client.Stats.Corrections += Motion.OnCorrection(tick, payload, isDatagram) ? 1 : 0;
                 return true;
             case Kind.Snapshot when MemoryMarshal.TryRead(payload, out SnapshotHeader header):
                 _inputs.OnReport(tick, header);

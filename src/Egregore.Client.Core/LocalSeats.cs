@@ -71,14 +71,14 @@ public sealed class LocalSeats
     }
 
     /// <summary>Handles a <see cref="Kind.Seat"/> from the server. Returns false if it is malformed.</summary>
-    internal bool Receive(uint sequence, ReadOnlySpan<byte> payload)
+    internal bool Receive(uint sequence, ReadOnlySpan<byte> payload, bool isDatagram)
     {
         if (payload is not [var number, var attempt, var kind, .. var inner])
             return false;
         if (Find(number) is not { } seat || seat.Attempt != attempt)
             return true;
         if ((Kind)kind != Kind.Refusal || Refusal.TryRead(inner, out var refusal) != VerifyError.None)
-            return seat.Receive((Kind)kind, sequence, inner);
+            return seat.Receive((Kind)kind, sequence, inner, isDatagram);
         seat.Refusal = refusal!.Text;
         Remove(seat);
         Refused?.Invoke(seat, refusal);

@@ -57,7 +57,8 @@ public sealed class CrowdTests
         cheat.SendInputs(tick, leap, checksum: InputRuns.Checksum(LineGame.State(10 + leap.X, 0, leap)));
         cheat.SendInputs(tick + 1, default);
         var correction = cheat.Receive(Kind.Motion);
-        Assert.Equal([.. LineGame.State(10 + Block, 0, leap), 0], correction.Payload);
+        byte[] stateAndMarks = [.. LineGame.State(10 + Block, 0, leap), 0];
+        Assert.Equal(stateAndMarks, correction.Payload[..stateAndMarks.Length]);
         Assert.Equal((uint)tick, correction.Sequence);
         Assert.True(correction.Sender.IsNone);
 

@@ -124,7 +124,8 @@ public sealed class MovementAttackTests
 
         eve.SendInputs(eve.Tick + aheadTicks, Right, ticks: 255);
 
-        Assert.Equal([.. LineGame.State(0, 0), 0], eve.Receive(Kind.Motion).Payload);
+        byte[] stateAndMarks = [.. LineGame.State(0, 0), 0];
+        Assert.Equal(stateAndMarks, eve.Receive(Kind.Motion).Payload[..stateAndMarks.Length]);
         // They do not block the ticks that they named.
         eve.Walk(new(1), ticks: 20);
         world.Advance(seconds: 15);

@@ -131,6 +131,7 @@ internal sealed class InputSender(
     {
         var hasChanged = prediction.ChangedTick > _final.Tick;
         _final = (prediction.FinalTick, prediction.Checksum);
+        prediction.Corrections.Remember(_final.Checksum);
         SendPending();
         if (!hasChanged)
             return;

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Client;
@@ -215,6 +214,7 @@ public sealed class OwnMotion
     {
         _sentCamera = default;
         var tick = MotionClock.Bound(welcome.StateTick);
+        _prediction.Corrections.Restart(tick);
         var hasChanged = Reconcile(tick, welcome.State.Span, marks: null, uint.MaxValue, welcome.Rows.Span);
         // After an outage or a handoff, the server waits for the inputs up to its present, idle ones included.
         _catchUpUntilTick = _clock.TickAt((long)(_context.NowMs + Lead.OffsetMs));
@@ -224,12 +224,25 @@ public sealed class OwnMotion
     }
 
     /// <summary>Handles the payload of a correction. Returns whether the prediction has changed.</summary>
-    internal bool OnCorrection(long tick, ReadOnlySpan<byte> correction)
+    internal bool OnCorrection(long tick, ReadOnlySpan<byte> correction, bool isDatagram = false)
     {
-        var size = _motion.StateSizeBytes;
-        var rest = correction[(size + 1)..];
-        var rows = MemoryMarshal.TryRead(rest, out uint lastCall) ? rest[sizeof(uint)..] : [];
-        var hasChanged = Reconcile(tick, correction[..size], (AvatarMarks)correction[size], lastCall, rows);
+        // It may have overtaken the seat's welcome, or a change of the level.
+        if (isDatagram && (_prediction.IsJoining || IsUnpredicted))
+            return false;
+        var (size, reader) = (_motion.StateSizeBytes, _prediction.Corrections);
+        var verdict = reader.Read(tick, correction[(size + 1)..], isDatagram, _context.Cache.Transaction);
+        // A heartbeat shows the server that the prediction is still wrong, even if the seat is at rest.
+        if (verdict == CorrectionVerdict.Unreadable)
+            _prediction.ActiveTick = Tick + 1;
+        if (verdict != CorrectionVerdict.Apply)
+            return false;
+        var hasChanged = Reconcile(
+            tick,
+            correction[..size],
+            (AvatarMarks)correction[size],
+            reader.LastCall,
+            reader.Rows
+        );
         _context.Cache.RaiseChanges(isCorrection: true);
         return hasChanged;
     }

@@ -58,7 +58,7 @@ internal sealed class ServerMessages(ClientCore client)
             Kind.Batch when sequence < payload.Length => TryDispatchDatagram(payload[..(int)sequence])
                 && TryDispatchDatagram(payload[(int)sequence..]),
             Kind.Delta => sequence > 0 && ReceiveRows(kind, payload, sequence) == RefusalCode.None,
-            _ => TryDispatch(kind, sequence, payload),
+            _ => TryDispatch(kind, sequence, payload, isDatagram: true),
         };
     }
 
@@ -75,7 +75,7 @@ internal sealed class ServerMessages(ClientCore client)
     }
 
     /// <summary>Returns false if the message is malformed or of an unknown kind.</summary>
-    private bool TryDispatch(Kind kind, uint sequence, ReadOnlySpan<byte> payload)
+    private bool TryDispatch(Kind kind, uint sequence, ReadOnlySpan<byte> payload, bool isDatagram = false)
     {
         const VerifyError Ok = VerifyError.None;
         switch (kind)
@@ -88,7 +88,7 @@ internal sealed class ServerMessages(ClientCore client)
             case Kind.Snapshot:
                 return client.Interest.ReceiveSnapshot(sequence, payload);
             case Kind.Seat:
-                return client.Seats.Receive(sequence, payload);
+                return client.Seats.Receive(sequence, payload, isDatagram);
             case Kind.Confirmation:
                 // A datagram may arrive after the client has stopped simulating.
                 return client.Rollback?.ReceiveConfirmation(payload, client.Inputs) ?? client.World.IsRollback;
@@ -135,7 +135,7 @@ internal sealed class ServerMessages(ClientCore client)
                 client.RaiseIceServers(ice!);
                 return true;
             case Kind.Motion when payload.Length > client.Rules.StateSizeBytes:
-                client.OnCorrection(sequence, payload);
+                client.OnCorrection(sequence, payload, isDatagram);
                 return true;
             case Kind.Module when ModuleMessageView.TryRead(payload, out var message) == Ok:
                 client.Modules.ReceiveFromServer(message);

@@ -29,6 +29,8 @@ internal sealed class Corrections(
     private const int MispredictsMs = 6_000;
 
     private readonly Simulation _simulation = transactor.Simulation;
+    private readonly CorrectionRows _rows = new();
+    private readonly PartWriter _message = new();
 
     /// <summary>Corrections sent since the start.</summary>
     public long Count { get; private set; }
@@ -132,12 +134,29 @@ internal sealed class Corrections(
         Count++;
         session.PartState<State>().Count++;
         ServerMeter.Corrections.Add(1);
-        var rows = EncodeRows(session);
-        var call = inputs.PredictedCall == 0 && rows.Length == 0 ? [] : BitConverter.GetBytes(inputs.PredictedCall);
-        byte[] correction = [.. session.Seat.State, (byte)session.Seat.Marks, .. call, .. rows];
+        var correction = Encode(session, inputs);
         connection.Send(Kind.Motion, (uint)_simulation.Tick, correction);
+        // The socket's copy may wait behind a lost packet.
+        if (!settings.IsRollback)
+            connection.SendDatagram(Kind.Motion, (uint)_simulation.Tick, correction);
         if (!settings.Motion.FollowsRows)
             changes.Report(session.Seat, AvatarChanges.None);
+    }
+
+    private ReadOnlySpan<byte> Encode(Session session, PlayerInputs inputs)
+    {
+        var (seat, baseline) = (session.Seat, inputs.Baseline);
+        baseline.Expire(inputs.NewestTick);
+        _message.Clear();
+        _message.Raw(seat.State);
+        _message.Byte((byte)seat.Marks);
+        // The call's transaction may have been undone.
+        var transaction = Math.Min(seat.Avatar!.CalledIn, transactor.Transaction);
+        var serial = (byte)CountOf(session);
+        new CorrectionHeader(serial, inputs.PredictedCall, transaction, baseline.Checksum).Write(_message);
+        if (_simulation.Rows is { } rows && !session.IsSpectator)
+            _rows.Write(rows.Of(session.Peer), baseline.Rows, _message);
+        return _message.Written.Span;
     }
 
     private sealed class State

@@ -80,6 +80,8 @@ internal sealed class PlayerInputs : IInputSource
 
     public CorrectionState Correction { get; } = new();
 
+    public CorrectionBaseline Baseline { get; } = new();
+
     /// <summary>The last call that ran with a checksum. After a correction, the client repeats later ones.</summary>
     public uint PredictedCall { get; private set; }
 
@@ -135,8 +137,8 @@ internal sealed class PlayerInputs : IInputSource
         _isUnverified |= hasChanged;
         if (_entries[SlotOf(tick)] is var entry && entry.RunTick == tick && entry.Checksum is { } checksum)
         {
-            if (checksum != 0 && checksum != _simulation.ChecksumOf(_session.Seat.Avatar!))
-                Correction.Request();
+            if (checksum != 0)
+                Compare(tick, checksum);
             _verifiedTick = tick;
             _isUnverified = false;
         }
@@ -180,6 +182,16 @@ internal sealed class PlayerInputs : IInputSource
         NewestTick = _latchedTick = _latchedInTick = tick;
         _latch.Sample(input);
         _latch.Next(InputAt(tick));
+    }
+
+    private void Compare(long tick, uint checksum)
+    {
+        var avatar = _session.Seat.Avatar!;
+        var rows = _simulation.Rows?.Of(avatar.Id);
+        if (checksum == RowSteps.Checksum(avatar.State, rows))
+            Baseline.Set(tick, checksum, rows);
+        else
+            Correction.Request();
     }
 
     private int SlotOf(long tick) => (int)(tick % _entries.Length);

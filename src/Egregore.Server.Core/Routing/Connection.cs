@@ -133,6 +133,13 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     public bool Send(Kind kind, uint sequence, ReadOnlySpan<byte> payload) =>
         !IsClosing && (TryQueue(kind, sequence, payload) || CloseSlow());
 
+    /// <summary>Sends a message as a datagram, if the channel is open and the message fits.</summary>
+    public virtual void SendDatagram(Kind kind, uint sequence, ReadOnlySpan<byte> payload)
+    {
+        if (Datagrams is { IsOpen: true } datagrams)
+            datagrams.TrySend(kind, sequence, payload);
+    }
+
     /// <summary>Queues another player's message, or drops it: no player can get another one disconnected.</summary>
     public RelayResult Relay(in EnvelopeView envelope, PeerId sender) =>
         IsClosing ? RelayResult.Gone

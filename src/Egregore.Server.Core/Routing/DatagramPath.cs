@@ -6,9 +6,9 @@ using Egregore.World.Replication;
 namespace Egregore.Server.Core.Routing;
 
 /// <summary>
-/// The unreliable channel that accompanies a connection. It carries inputs, snapshots and rows. A host derives from
-/// it to supply the data channel. The connection works without it, so any failure just closes it, and the client offers
-/// another one later.
+/// The unreliable channel that accompanies a connection. It carries inputs, snapshots, corrections and rows. A host
+/// derives from it to supply the data channel. The connection works without it, so any failure just closes it, and the
+/// client offers another one later.
 /// </summary>
 /// <remarks>Any thread may open and close it. Snapshots and rows belong to the world's loop.</remarks>
 internal abstract class DatagramPath(Connection connection, IConnectionTransport host) : IRowChannel

@@ -45,6 +45,12 @@ internal sealed class SeatConnection : Connection
 
     public override void Flush() => _device.Flush();
 
+    public override void SendDatagram(Kind kind, uint sequence, ReadOnlySpan<byte> payload)
+    {
+        if (!IsClosing)
+            _device.SendDatagram(Kind.Seat, sequence, [Header.Number, Header.Attempt, (byte)kind, .. payload]);
+    }
+
     public override void Close(RefusalCode code, string text, CloseStatus status)
     {
         if (code != RefusalCode.None && !IsClosing)

@@ -40,6 +40,9 @@ public class PredictedSeat(PeerId id, IMotionRules motion, int inputTicks)
     /// <summary>The last tick in which a seat rule has changed something. That tick cannot be predicted again.</summary>
     public long RuledTick { get; internal set; }
 
+    /// <summary>Reads the server's corrections of this seat.</summary>
+    public CorrectionReader Corrections => field ??= new(this);
+
     internal List<ControlledRow> Rows { get; } = [];
 
     internal List<ControlledRow> RowsBefore { get; } = [];

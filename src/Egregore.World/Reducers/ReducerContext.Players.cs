@@ -350,6 +350,9 @@ public sealed partial class ReducerContext
         _removals.Clear();
     }
 
+    /// <summary>On the server, the transaction that is being committed, if it is a player's call.</summary>
+    internal ulong? PlayersCall { get; set; }
+
     /// <summary>Applies the changes of motion states. Call it after the transaction has been committed.</summary>
     internal void CommitMoves()
     {
@@ -367,6 +370,7 @@ public sealed partial class ReducerContext
             move.State.CopyTo(avatar.State, 0);
             avatar.Changes |= move.IsTeleport ? AvatarChanges.Edited | AvatarChanges.Teleported : AvatarChanges.Edited;
             avatar.IsMispredicted = true;
+            avatar.CalledIn = PlayersCall ?? avatar.CalledIn;
             avatar.Teleports += move.IsTeleport ? (byte)1 : (byte)0;
         }
         foreach (var (player, reason) in _removals)

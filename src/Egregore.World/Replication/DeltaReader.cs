@@ -484,17 +484,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
             Array.Copy(before, row.Tail, Math.Min(before.Length, length));
         }
 
-        for (long at = 0, gap; (gap = reader.Count()) > 0; )
-        {
-            var run = reader.Raw((uint)reader.Count());
-            at += gap - 1 + run.Length;
-            if (at > length)
-                return false;
-            if (row is not null)
-                run.CopyTo(row.Tail.AsSpan((int)at - run.Length));
-        }
-
-        return true;
+        return ByteRuns.TryApply(ref reader, length, row?.Tail);
     }
 
     /// <summary>What the connection has brought of one table.</summary>

@@ -160,7 +160,7 @@ internal sealed class RowEncoder
                 if (i < _values.Length)
                     writer.Signed(_values[i] - _predicted[i]);
                 else
-                    WriteTail(had?.Tail, version.Tail, writer);
+                    ByteRuns.Write(had?.Tail, version.Tail, writer);
             }
 
             writer.Written.Span[maskAt] = (byte)mask;
@@ -204,30 +204,6 @@ internal sealed class RowEncoder
         }
 
         bool IsIn(string field) => $"{number.Path}.".StartsWith($"{field}.", StringComparison.Ordinal);
-    }
-
-    /// <summary>
-    /// The new length; for each run of changed bytes its gap plus 1, its length and the bytes; and 0.
-    /// </summary>
-    private static void WriteTail(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after, PartWriter writer)
-    {
-        writer.Varint((ulong)after.Length);
-        for (int end = 0, start = 0; start < after.Length; start++)
-        {
-            var isPadding = start - Math.Max(end, before.Length) >= RowLayout.ExpansionMax;
-            if (after[start] == (start < before.Length ? before[start] : 0) && !isPadding)
-                continue;
-            writer.Varint((ulong)(start - end) + 1);
-            // A new run costs two bytes, so it takes three unchanged ones to end this one.
-            end = start + 1;
-            for (var at = end; at < after.Length && at < end + 3; at++)
-                end = after[at] == (at < before.Length ? before[at] : 0) ? end : at + 1;
-            writer.Varint((ulong)(end - start));
-            writer.Raw(after[start..end]);
-            start = end;
-        }
-
-        writer.Varint(0);
     }
 
     private void Predict(RowVersion? version, long clockMs)

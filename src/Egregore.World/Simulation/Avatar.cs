@@ -74,6 +74,9 @@ internal sealed class Avatar(PeerId id, int stateBytes)
     /// <summary>The last transaction, other than steps, that has changed its rows.</summary>
     public ulong EditedIn { get; set; }
 
+    /// <summary>The last transaction of a player's call that has changed its rows or its state.</summary>
+    public ulong CalledIn { get; set; }
+
     /// <summary>On a server, the real time of its steps that has not been charged yet.</summary>
     public TimeSpan Work { get; set; }
 

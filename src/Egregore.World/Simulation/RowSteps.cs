@@ -156,6 +156,7 @@ internal sealed class RowSteps(Simulation simulation)
             return;
         avatar.IsMispredicted = true;
         avatar.EditedIn = simulation.Transaction;
+        avatar.CalledIn = simulation.Context.PlayersCall ?? avatar.CalledIn;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

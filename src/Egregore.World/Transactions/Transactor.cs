@@ -283,6 +283,7 @@ public sealed class Transactor
             Db.Reads = null;
             Shared?.End();
         }
+        Context.PlayersCall = call.Request == 0 ? null : Transaction + 1;
         if (Simulation.Recorder is { } recorder)
             recorder.Commit(call);
         else
