@@ -368,6 +368,12 @@ public sealed class Replica : ITransactionRunner
 
     void ISeatRuleRunner.RunSeatRule(in SeatCall call) => Run(call.Reducer, call.Arguments, call.Seat);
 
+    void ITransactionRunner.RunBotCall(ReducerCall call, PeerId seat)
+    {
+        if (_simulation.Db.Definition.FindReducer(call.Reducer) is { IsPredicted: true, IsInternal: false } reducer)
+            Run(reducer, ReadValid(reducer, call), seat);
+    }
+
     private ref TickInfo InfoOf(long tick) => ref _ticks[tick & InputHistory.TicksMax];
 
     private InputHistory.Slot? SlotOf(PeerId player) => (InputHistory.Slot?)_simulation.Avatars.Get(player)?.Inputs;
@@ -519,6 +525,22 @@ public sealed class Replica : ITransactionRunner
         _simulation.Commit();
         foreach (var emitted in CollectionsMarshal.AsSpan(_simulation.Context.Events))
             Emit(emitted);
+    }
+
+    /// <summary>A call's arguments; null if the server refuses them.</summary>
+    private object? ReadValid(ReducerDefinition reducer, ReducerCall call)
+    {
+        try
+        {
+            using var scope = _simulation.Db.Meter.Begin();
+            var arguments = reducer.Decode(call.Arguments.Span);
+            return arguments is not null && string.IsNullOrEmpty(reducer.Validate(arguments)) ? arguments : null;
+        }
+        // The server reports it.
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return null;
+        }
     }
 
     private void Emit(in EmittedEvent emitted)

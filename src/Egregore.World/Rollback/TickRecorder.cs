@@ -295,6 +295,22 @@ internal sealed class TickRecorder : ITransactionRunner
         _isStepSimulated &= _wasSimulated;
     }
 
+    void ITransactionRunner.RunBotCall(ReducerCall call, PeerId seat)
+    {
+        // Clients skip any other reducer, so it runs as server code, and its changes reach them in the step's patch.
+        var isPredicted = _transactor.Definition.FindReducer(call.Reducer) is { IsPredicted: true };
+        IsInStep = isPredicted;
+        _wasSimulated = false;
+        var code = _transactor.Calls.RunAsBot(call, seat).Code;
+        IsInStep = true;
+        if (code == RefusalCode.None)
+            _isStepSimulated &= _wasSimulated;
+        // Clients see the reducer's own rejection too, but no refusal by the engine.
+        else if (isPredicted)
+            _isStepSimulated &= code == RefusalCode.Rejected && !_transactor.HasReducerReturned;
+        _state.AssignSlots();
+    }
+
     void ITransactionRunner.CommitSteps(List<RowChange> changes)
     {
         _wasSimulated = false;

@@ -5,14 +5,29 @@ namespace Egregore.World;
 /// <summary>Runs a <see cref="BotRule"/> outside of any transaction, so that it can only read.</summary>
 internal sealed class BotInputs(Simulation simulation, BotRule rule)
 {
-    private readonly ReducerContext _context = new(simulation.Db) { IsPure = true };
+    private readonly ReducerContext _context = new(simulation.Db) { IsPure = true, BotCalls = new(simulation) };
     private readonly StepThrottle _throttle = new();
 
     /// <summary>Called with an exception of the game's method. Clients leave the report to the server.</summary>
     public Action<Exception>? Failed { get; set; }
 
+    private BotCalls Calls => _context.BotCalls!;
+
+    /// <summary>Chooses the inputs, and then runs the bots' calls.</summary>
+    public void Play(ITransactionRunner host)
+    {
+        ChooseAll();
+        Calls.Run(host);
+        foreach (var avatar in CollectionsMarshal.AsSpan(simulation.Avatars.All))
+        {
+            // A call has added this bot.
+            if (avatar is { RunsBot: true, BotInput: null })
+                simulation.Release(avatar.State, InputOf(avatar));
+        }
+    }
+
     /// <summary>Chooses the inputs before any seat moves, so that no bot sees a rival's input of this tick.</summary>
-    public void ChooseAll()
+    private void ChooseAll()
     {
         foreach (var avatar in CollectionsMarshal.AsSpan(simulation.Avatars.All))
         {
@@ -21,6 +36,8 @@ internal sealed class BotInputs(Simulation simulation, BotRule rule)
             var input = InputOf(avatar);
             if (!TryChoose(avatar))
                 simulation.Release(avatar.State, input);
+            if (!simulation.IsReplica || simulation.Db.UsedSecret is null)
+                Calls.Keep();
             if (simulation.Db.UsedSecret is not { } secret)
                 continue;
             // The server sends the result of such a tick. Until then, a client repeats the last input.
@@ -37,6 +54,7 @@ internal sealed class BotInputs(Simulation simulation, BotRule rule)
 
     public bool TryChoose(PeerId seat, Avatars avatars, long timeMs, Span<byte> input)
     {
+        Calls.Discard();
         _context.Begin(seat, timeMs, 0, 0, 0, avatars, prediction: true);
         _context.PredictableSalt = seat.High;
         simulation.Db.UsedSecret = null;
@@ -49,6 +67,7 @@ internal sealed class BotInputs(Simulation simulation, BotRule rule)
         // One bot must not stop the world.
         catch (Exception e) when (e is not OutOfMemoryException)
         {
+            Calls.Discard();
             simulation.Recorder?.OnStepFailed();
             Failed?.Invoke(e);
             return false;

@@ -51,6 +51,9 @@ internal interface ITransactionRunner : ISeatRuleRunner
 
     void RunHook(ReducerCall call, PeerId player);
 
+    /// <summary>Runs a call of the <c>[Bot]</c> method as a player's call.</summary>
+    void RunBotCall(ReducerCall call, PeerId seat) { }
+
     /// <summary>On the server: commits or undoes what the steps of controlled rows have already written.</summary>
     void CommitSteps(List<RowChange> changes) { }
 }

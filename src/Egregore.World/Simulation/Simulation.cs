@@ -20,6 +20,7 @@ namespace Egregore.World;
 /// <item>scheduled calls and game loops that are due;</item>
 /// <item>the players' reducer calls, which therefore see the positions that their senders predicted;</item>
 /// <item>in a rollback room, the modules' step rules, such as physics;</item>
+/// <item>the <c>[Bot]</c> method for each bot, and then the calls that it has made;</item>
 /// <item>one step of each avatar and of the rows that it controls, with one input;</item>
 /// <item>each seat's <c>[AfterStep]</c> methods and touches;</item>
 /// <item><c>OnEnter</c> and <c>OnExit</c>, in the order of the crossings within the step;</item>
@@ -191,7 +192,7 @@ public sealed class Simulation : ISimulationState
         if (!isPaused)
             RunStepRules(host);
         Checkpoint.Reached?.Invoke();
-        Bots?.ChooseAll();
+        Bots?.Play(host);
         Checkpoint.Reached?.Invoke();
         for (var i = 0; i < Avatars.All.Count; i++)
         {

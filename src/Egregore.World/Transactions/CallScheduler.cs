@@ -104,6 +104,8 @@ public sealed class CallScheduler : ITransactionRunner
 
     void ITransactionRunner.RunHook(ReducerCall call, PeerId player) => RunHook(call, player, _transactor.HostTimeMs);
 
+    void ITransactionRunner.RunBotCall(ReducerCall call, PeerId seat) => _transactor.Calls.RunAsBot(call, seat);
+
     void ITransactionRunner.CommitSteps(List<RowChange> changes)
     {
         if (_transactor.Journal.IsBehind)

@@ -21,6 +21,7 @@ public sealed class ClientCalls
     private readonly Transactor _transactor;
     private readonly ITransactorOutput _output;
     private readonly byte[] _answer = new byte[AnswerBytesMax + WorldLimits.ArgumentBytesMax];
+    private readonly StepThrottle _botThrottle = new();
 
     internal ClientCalls(Transactor transactor, ITransactorOutput output) =>
         (_transactor, _output) = (transactor, output);
@@ -95,6 +96,18 @@ public sealed class ClientCalls
         return decoding.Code == RefusalCode.None
             ? _transactor.Run(reducer!, arguments!, call.Arguments.Span, sender, nowMs)
             : decoding;
+    }
+
+    /// <summary>Runs a call of the <c>[Bot]</c> method. One that exceeds its budget pauses all bots' calls.</summary>
+    internal CallOutcome RunAsBot(ReducerCall call, PeerId seat)
+    {
+        var nowMs = _transactor.HostTimeMs;
+        if (_botThrottle.IsClosed(nowMs))
+            return new(RefusalCode.RateLimited, TooManySteps, 0);
+        var outcome = RunAsPlayer(call, seat, nowMs);
+        if (outcome.Code == RefusalCode.Internal)
+            _botThrottle.Charge(nowMs, _transactor.PenaltyMs);
+        return outcome;
     }
 
     internal void OnDurable(in PendingAnswer pending)

@@ -102,6 +102,9 @@ public sealed class Transactor
     /// <summary>What the last transaction costs a throttle; 0 unless it exceeded its budget.</summary>
     internal long PenaltyMs { get; private set; }
 
+    /// <summary>Whether the last transaction's reducer ran to its end. The engine may still have refused it.</summary>
+    internal bool HasReducerReturned { get; private set; }
+
     /// <summary>How many reducers have thrown anything but a rejection, whether or not it was reported.</summary>
     public long ReducersFailed { get; private set; }
 
@@ -226,6 +229,7 @@ public sealed class Transactor
     {
         Zone?.TargetZone = null;
         PenaltyMs = 0;
+        HasReducerReturned = false;
         int heldBytes;
         ReadOnlyMemory<byte> value;
         try
@@ -240,6 +244,7 @@ public sealed class Transactor
                     PredictedTick = call.PredictedTick,
                 }
             );
+            HasReducerReturned = true;
             if (call.Steps is { } steps)
                 Db.Changes.AddRange(steps);
             Shared?.ThrowIfIncomplete();

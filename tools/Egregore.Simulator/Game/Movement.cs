@@ -194,10 +194,13 @@ internal sealed partial class Flocks : GameSystem
     }
 }
 
-/// <summary>Bots, which also stand in for players.</summary>
+/// <summary>Bots, which call reducers, and also stand in for players.</summary>
 internal sealed partial class Robots : GameSystem
 {
     private const int BotsMax = 3;
+
+    [Table]
+    public partial record Chore([Key] PeerId Seat, int Count);
 
     /// <summary>Whether most bots walk far enough to change their zone, again and again.</summary>
     public bool CrossBorders { get; init; }
@@ -214,11 +217,26 @@ internal sealed partial class Robots : GameSystem
     [Bot]
     private TopDownInput? Think(ReducerContext ctx, PeerId seat)
     {
+        if (ctx.WorldTimeMs % 2_000 < 34)
+            ctx.Call(ctx.WorldTimeMs / 2_000 % 2 == 0 ? Calls.Sweep() : Calls.Polish());
         if (!CrossBorders || seat.Low % 4 == 1)
             return new TopDownInput((sbyte)(ctx.WorldTimeMs / 1_000 % 2 == 0 ? 40 : -40), 0);
         var goal = MatrixGame.Border + (ctx.WorldTimeMs / 4_000 % 2 == 0 ? 30 : -30);
         return new TopDownInput((sbyte)Math.Clamp((goal - ctx.Here.X) * 32, -127, 127), 0);
     }
+
+    [Reducer(Predicted = true)]
+    private static void Sweep(ReducerContext ctx)
+    {
+        var count = (Chores.Find(ctx.Sender)?.Count ?? 0) + 1;
+        Chores.Put(new Chore(ctx.Sender, count));
+        if (count % 3 == 0)
+            throw ctx.Reject("Polish first.");
+    }
+
+    [Reducer]
+    private static void Polish(ReducerContext ctx) =>
+        Chores.Put(new Chore(ctx.Sender, (Chores.Find(ctx.Sender)?.Count ?? 0) + 1));
 
     [Reducer]
     private static void Hire(ReducerContext ctx, long token)
