@@ -16,6 +16,9 @@ internal static class GameLibrary
     /// <summary>Beside a published server, this file has the name of its game's library.</summary>
     public const string PublishedFile = "egregore.game";
 
+    /// <summary>Beside a built library, a file with its name and this extension has the path of its pages.</summary>
+    private const string PagesExtension = ".pages";
+
     private static readonly ConcurrentDictionary<string, Assembly> Loaded = new(StringComparer.Ordinal);
 
     /// <summary>The library from the command line, or else from the environment.</summary>
@@ -107,7 +110,13 @@ internal static class GameLibrary
     /// </summary>
     public static string FindPages(string path)
     {
-        for (var folder = Path.GetDirectoryName(Path.GetFullPath(path)); folder is not null; )
+        var folder = Path.GetDirectoryName(Path.GetFullPath(path));
+        // `dotnet build -o` puts the library outside its project.
+        var note = Path.ChangeExtension(path, PagesExtension);
+        var built = File.Exists(note) ? File.ReadAllText(note).Trim() : null;
+        if (Directory.Exists(built) && !Directory.Exists(Path.Join(folder, "wwwroot")))
+            return built;
+        while (folder is not null)
         {
             var pages = Path.Combine(folder, "wwwroot");
             if (Directory.Exists(pages))

@@ -89,6 +89,19 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
     }
 
     [Fact]
+    public async Task A_game_that_is_built_into_another_folder_has_its_page()
+    {
+        var folder = Path.Combine(_maker.Folder, "elsewhere");
+        await _maker.RunAsync("build", "MyGame", "-o", folder);
+
+        using var server = _maker.Start("run", "--no-build", $"-p:OutputPath={folder}", "--", "--url", _maker.Address);
+        await server.WaitForOutputAsync(Listens);
+
+        using var page = await _http.GetAsync("");
+        Assert.Equal(HttpStatusCode.OK, page.StatusCode);
+    }
+
+    [Fact]
     public async Task The_build_can_load_a_game_that_is_for_another_processor()
     {
         var other = RuntimeInformation.OSArchitecture == Architecture.X64 ? "osx-arm64" : "linux-x64";
