@@ -98,7 +98,7 @@ internal sealed class ServerCodeStripper
             return !IsReducer(method, nameof(ReducerAttribute.Predicted));
         var isHook = TakesContext(method) && (method.IsVirtual || method.Name is "OnCreate" or "OnMatch");
         var property = method.DeclaringType.Properties.FirstOrDefault(one => one.GetMethod == method);
-        return (isHook && !Has<StepAttribute>(method))
+        return (isHook && !MovesSeats(method))
             || method.Name is RegisterEffects or nameof(Module.CreateWorld) or "get_Visibility"
             || method.Name is "TeamOf" or "SightOf"
             || Has<VisibilityAttribute>(method)
@@ -263,9 +263,11 @@ internal sealed class ServerCodeStripper
         );
 
     private bool RunsOnClients(MethodDefinition rule) =>
-        IsReducer(rule, nameof(ReducerAttribute.Predicted))
-        || Has<StepAttribute>(rule)
-        || (IsSimulated(rule) && _mayRollBack);
+        IsReducer(rule, nameof(ReducerAttribute.Predicted)) || MovesSeats(rule) || (IsSimulated(rule) && _mayRollBack);
+
+    /// <summary>Whether it runs with each step of a seat, and so also where that seat is predicted.</summary>
+    private static bool MovesSeats(MethodDefinition rule) =>
+        Has<StepAttribute>(rule) || Has<TouchAttribute>(rule) || Has<AfterStepAttribute>(rule);
 
     /// <summary>A method and those that it overrides, whose attributes hold for it too.</summary>
     private IEnumerable<MethodDefinition> WithOverridden(MethodDefinition method)

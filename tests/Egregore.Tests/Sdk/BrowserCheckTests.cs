@@ -14,6 +14,9 @@ public sealed class BrowserCheckTests : IDisposable
     private const string Bot = "[Bot] Pad? Think(ReducerContext ctx, PeerId seat) => new Pad(Hush());";
     private const string Step = "[Table] public partial record Dot([Key, Controlled] PeerId Player, int X); ";
     private const string Move = "static Dot Move(ReducerContext ctx, Dot dot, Pad pad) => ";
+    private const string After = "[AfterStep] static void After(ReducerContext ctx, Pad pad) ";
+    private const string Gems = "[Table] public partial record Gem([Key] int Id, [Cell] Position At); ";
+    private const string Touch = Gems + "[Touch] static void Take(ReducerContext ctx, Gem gem) ";
     private const string Coins = "[Table] public partial record Coin([Key] int Id)";
     private const string Setter = "static void Set(ref bool go) => go = true;";
     private const string Implementation = "class C : I { public int M() => Hush(); }";
@@ -84,6 +87,10 @@ public sealed class BrowserCheckTests : IDisposable
     [InlineData("G.Hush", "[Query] int Ask() => Hush();")]
     [InlineData("G.Hush", "readonly int _early = Hush();")]
     [InlineData("G.Hush", Step + "[Step] " + Move + "dot with { X = Hush() };")]
+    [InlineData("G.Hush", After + "=> Hush();")]
+    [InlineData("", After + "=> ctx.Reject(\"no\");")]
+    [InlineData("G.Hush", Touch + "=> Hush();")]
+    [InlineData("", Touch + "=> Gems.Delete(gem.Id);")]
     [InlineData("G.Hush", Rollback + Tick)]
     [InlineData("G.Hush", Rollback + Bot)]
     [InlineData("G.Hush", Coins + " { [Index] public int Heap => Hush(); }")]
