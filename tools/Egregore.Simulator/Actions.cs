@@ -154,6 +154,8 @@ internal static class Actions
                 Features.Sights
             ),
             Call(2, (turn, token) => Optics.Calls.Poke(token, turn.Place()), Features.Sights),
+            Call(8, (turn, token) => Foragers.Calls.Scatter(token, turn.Number(1, 8)), Features.SeatRules),
+            Call(8, (_, token) => Darters.Calls.Arm(token), Darters.Needs),
             Call(4, (turn, token) => Sparks.Calls.Spark(token, turn.Number(0, 40)), Features.FastRows),
             Call(
                 6,

@@ -56,6 +56,9 @@ internal enum Features : long
 
     /// <summary>Seats have their own sights, and rows have a radius.</summary>
     Sights = 1L << 31,
+
+    /// <summary>Seats pick up what they touch, and spawn rows after their steps.</summary>
+    SeatRules = 1L << 32,
 }
 
 /// <summary>Which features a game can combine.</summary>
@@ -97,6 +100,7 @@ internal static class Matrix
         (Features.Fog, Features.Motion, Features.Rollback),
         (Features.NearbyRows, Features.Motion, Features.None),
         (Features.Sights, Features.Motion, Features.None),
+        (Features.SeatRules, Features.Motion, Features.None),
         (Features.FastRows, Features.Motion, Features.None),
         (Features.Areas, Features.Motion, Features.None),
         (Features.Saves, Features.Rooms, Features.Zones),

@@ -8,7 +8,7 @@ public sealed class SimulatorTests
     [Fact]
     public void Every_property_holds_with_every_feature()
     {
-        var campaign = Play(first: 1, GateSeeds);
+        var campaign = Play(first: 25, GateSeeds);
 
         string[] events =
         [
@@ -30,15 +30,6 @@ public sealed class SimulatorTests
         ];
         Assert.Empty(events.Except(campaign.Counts.Keys));
     }
-
-    /// <summary>A change of the matrix gives these seeds other scripts. Then they may go.</summary>
-    [Theory]
-    [InlineData(603_019)] // A zone kept the rows of a player whose ghost was gone.
-    [InlineData(603_763)] // A failed write brought back the shared rows of a player who had left.
-    [InlineData(901_066)] // Two connections of one key, welcomed in one tick, made their player a cheater.
-    [InlineData(901_590)] // A client acknowledged a delta of its last connection, and missed fast rows.
-    [InlineData(950_167)] // A second copy of a call ran after a failed write had refused the first.
-    public void A_seed_that_has_failed_passes(ulong seed) => Play(seed, seeds: 1);
 
     [Fact]
     [Trait("Suite", "Soak")]

@@ -153,6 +153,7 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
             ?? Compare(device.Draw(), ServerRows.In<Sparks.Flare>(db), _ => true)
             ?? Compare(ServerRows.In<Flocks.Sheep>(client).Select(Unrounded), flock.Values, sheep => IsNear(sheep.At))
             ?? Part<Economy.Pile>(pile => IsNear(pile.At))
+            ?? Part<Foragers.Berry>(berry => IsNear(berry.At))
             ?? Part<Timers.Tree>(tree => IsNear(tree.At))
             ?? Part<Optics.Bubble>(one => sights.Exists(by => by.SeesRow(one.At, WorldLimits.RangeDefault, one.Radius)))
             ?? Resting<Pawns.Hero>(hero => hero.Player, hero => hero.At)

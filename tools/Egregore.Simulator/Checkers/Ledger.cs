@@ -69,6 +69,7 @@ internal sealed class Ledger(RunLog log)
         CheckHomes(server, (Economy.Purse purse) => purse.Player)
         ?? CheckHomes(server, (Economy.Receipt receipt) => receipt.Token)
         ?? CheckHomes(server, (Economy.Pile pile) => pile.Token)
+        ?? CheckHomes(server, (Foragers.Berry berry) => berry.Id)
         ?? CheckHomes(server, (KeptBot bot) => bot.Player)
         ?? CheckHomes(server, (KeptSpectator spectator) => spectator.Player)
         ?? CheckReceipts(server)
@@ -92,6 +93,7 @@ internal sealed class Ledger(RunLog log)
             server.Owned<Timers.Deposit>().Sum(one => one.Row.Coins),
             server.Owned<Mischief.Keepsake>().Count,
             server.Owned<Lottery.Lot>().Count,
+            server.Owned<Foragers.Berry>().Count,
             server.Shared<Bank.Wallet>().Sum(wallet => wallet.Coins),
             server.Shared<Bank.Jackpot>().Sum(jackpot => jackpot.Coins),
             -server.Owned<Referee.Opening>().Sum(one => one.Row.Coins),

@@ -45,7 +45,8 @@ internal sealed partial class Referee : GameSystem
             + Economy.Piles.Rows.Sum(pile => pile.Coins)
             + Timers.Deposits.Rows.Sum(deposit => deposit.Coins)
             + Mischief.Keepsakes.Count
-            + Lottery.CoinsIn(ctx);
+            + Lottery.CoinsIn(ctx)
+            + Foragers.CoinsIn(ctx);
         Openings.Put(new Opening(0, coins));
     }
 

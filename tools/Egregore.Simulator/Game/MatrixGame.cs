@@ -81,6 +81,7 @@ internal sealed partial class MatrixGame : Game
 
     protected override IReadOnlyList<GameSystem> Systems =>
         [
+            .. With(Darters.Needs, new Darters()),
             .. With(Features.ControlledRows, new Pawns()),
             .. With(
                 Features.Motion,
@@ -96,6 +97,7 @@ internal sealed partial class MatrixGame : Game
             .. With(Features.Spectators, new Press()),
             .. With(Features.NearbyRows, new Badges { HasFog = Has(Features.Fog) }),
             .. With(Features.Sights, new Optics()),
+            .. With(Features.SeatRules, new Foragers()),
             .. With(Features.FastRows, new Sparks()),
             .. With(Features.SharedTables, new Bank()),
             .. With(Features.Rooms, new Referee()),
