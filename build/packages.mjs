@@ -14,6 +14,7 @@ const SOURCE_LINK = ['-p:EnableSourceControlManagerQueries=true', '-p:Continuous
 const TEMPLATES = new Map([
   ['', 'egregore'],
   ['--template coinrush', 'egregore'],
+  ['--template amoeba', 'egregore-amoeba'],
   ['--template skirmish', 'egregore-skirmish'],
   ['--template football', 'egregore-football'],
   ['--template scramble', 'egregore-scramble'],
@@ -42,7 +43,9 @@ export function newGame(name = '', ...options) {
   if (/^(con|prn|aux|nul|(com|lpt)\d)$/i.test(name)) fail(`Windows reserves the name ${name}: choose another one`);
   const template =
     TEMPLATES.get(options.join(' ')) ??
-    fail('the only option is --template, with coinrush (default), doodle, eights, football, scramble or skirmish');
+    fail(
+      'the only option is --template, with coinrush (default), amoeba, doodle, eights, football, scramble or skirmish',
+    );
   const folder = resolve(name);
   if (existsSync(folder)) fail(`${name} exists already`);
   buildPackages(VERSION, { hasTool: false });

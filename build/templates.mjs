@@ -3,7 +3,7 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { inClone, read, remove } from './system.mjs';
 
-const SAMPLES = ['CoinRush', 'Doodle', 'Eights', 'Football', 'Scramble', 'Skirmish'];
+const SAMPLES = ['Amoeba', 'CoinRush', 'Doodle', 'Eights', 'Football', 'Scramble', 'Skirmish'];
 
 /** Writes the part of each template's configuration that names the game, into artifacts/template-naming. */
 export function writeTemplateNaming() {

@@ -154,7 +154,8 @@ public sealed class PackageTests
     [Fact]
     public void Each_game_template_has_notes_for_assistants_and_the_pages_that_they_name_are_packed()
     {
-        foreach (var template in (string[])["coinrush", "doodle", "eights", "football", "scramble", "skirmish"])
+        string[] templates = ["amoeba", "coinrush", "doodle", "eights", "football", "scramble", "skirmish"];
+        foreach (var template in templates)
             Assert.Contains($"content/{template}/AGENTS.md", FilesOf("Egregore.Templates"));
         var notes = File.ReadAllText(Path.Combine(ServerProcess.Root(), "packages/Egregore.Templates/AGENTS.md"));
         var pages = Regex.Matches(notes, @"`([\w/-]+\.md)`").Select(match => $"docs/{match.Groups[1]}").ToArray();
