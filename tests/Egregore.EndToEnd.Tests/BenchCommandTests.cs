@@ -149,6 +149,18 @@ public sealed class BenchCommandTests
     }
 
     [Fact]
+    [Trait("Suite", "Soak")]
+    public async Task The_area_frames_watches_shots_and_samples()
+    {
+        var frames = await RunQuicklyAsync("frames");
+
+        Assert.InRange(frames["frames.shots_good"].Value ?? 0, 99, 100);
+        Assert.InRange(frames["frames.shots_rough"].Value ?? 0, 95, 100);
+        Assert.Contains("frames.skirmish_freezes", frames.Keys);
+        Assert.Contains("frames.amoeba_egress", frames.Keys);
+    }
+
+    [Fact]
     public void A_line_has_the_fields_that_docs_bench_md_names()
     {
         var measure = Measure.LessIsBetter("area.what", "ms", Figure.Of([3, 1, 2]), "peer 1.0", 4, "how");

@@ -26,14 +26,15 @@ internal sealed class BenchCommand : Command
     };
     private readonly Option<bool> _quick = new("--quick")
     {
-        Description = "cluster, lines, net, phone, play, world: a short run that only shows that the benchmark works",
+        Description = "cluster, frames, lines, net, phone, play, world: a short run, which only shows that it works",
     };
     private readonly Option<string?> _part = new("--part")
     {
         Description =
             "Measure only one part. play: football, skirmish, scramble, rts, rooms, chromium or resimulate; cluster: "
             + "accounts, commits or worlds; world: rpg, thin, rts, mesh or crowd; hosts: match, bill or download; "
-            + "lines: football, outcome, skirmish or scramble; phone: football, skirmish or scramble",
+            + "lines: football, outcome, skirmish or scramble; phone: football, skirmish or scramble; "
+            + "frames: swarm, samples or amoeba",
     };
     private readonly Option<string?> _ratings = new("--ratings")
     {

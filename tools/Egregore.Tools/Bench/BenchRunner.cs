@@ -40,6 +40,7 @@ public sealed class BenchRunner
             new ClusterArea(),
             new ContentArea(),
             new EditArea(),
+            new Drawing.FramesArea(),
             new GamesArea(),
             new Hosts.HostsArea(),
             new ImmunityArea(),
