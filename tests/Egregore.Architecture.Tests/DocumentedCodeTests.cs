@@ -120,6 +120,7 @@ public sealed partial class DocumentedCodeTests
             [Table] public partial record Score([Key] PeerId Player, int Points);
             [Event] public partial record Bang(Position At);
             [Reducer(Internal = true)] private void Respawn(ReducerContext ctx, int id) { }
+            [Reducer] private void Board(ReducerContext ctx) { }
             """;
         const string MostUsed =
             @":Egregore\.((ReducerContext|Table`2|Position|GameSystem)\.|Game\.Motion"
