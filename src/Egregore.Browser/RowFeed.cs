@@ -41,7 +41,11 @@ internal sealed class RowFeed
             if (_timing != _cache.Timing)
             {
                 _timing = _cache.Timing;
-                _records.Add(RecordType.RowTime, new RowTimeHead { AtMs = _timing.AtMs, Kind = (uint)_timing.Kind }, "");
+                _records.Add(
+                    RecordType.RowTime,
+                    new RowTimeHead { AtMs = _timing.AtMs, Kind = (uint)_timing.Kind },
+                    ""
+                );
             }
 
             row.Span.CopyTo(_records.Add(isThere ? RecordType.Row : RecordType.RowGone, index, row.Length));

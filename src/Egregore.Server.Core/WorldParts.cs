@@ -531,15 +531,7 @@ internal sealed class WorldParts
             departures,
             Bots
         );
-        var welcomes = new Welcomes(
-            Settings,
-            Transactor,
-            Links,
-            Ice,
-            Motion.Positions,
-            Motion.Corrections,
-            services
-        );
+        var welcomes = new Welcomes(Settings, Transactor, Links, Ice, Motion.Positions, Motion.Corrections, services);
         var binder = new SessionBinder(
             Settings,
             Transactor,

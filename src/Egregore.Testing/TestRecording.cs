@@ -38,7 +38,9 @@ public sealed class TestRecording<TRow>
     /// <summary>Forgets the frames so far, such as those of a warm-up.</summary>
     public void Clear() => _frames.Clear();
 
-    /// <summary>Counts the jumps, freezes and gaps. A teleport or a short rest that the rules cause counts too.</summary>
+    /// <summary>
+    /// Counts the jumps, freezes and gaps. A teleport or a short rest that the rules cause counts too.
+    /// </summary>
     /// <param name="positionOf">Where a row is drawn, as in <c>shot => (shot.At.X, shot.At.Y)</c>.</param>
     public DrawingFaults Measure(Func<TRow, (double X, double Y)> positionOf)
     {

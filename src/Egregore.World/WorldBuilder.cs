@@ -185,7 +185,9 @@ public sealed class WorldBuilder
     public void AfterStep<TInput>(string method, Action<ReducerContext, TInput> body)
         where TInput : unmanaged
     {
-        var reducer = new LifecycleReducer(SeatRuleName(method), ctx => body(ctx, ctx.Input<TInput>(ctx.Sender)!.Value));
+        var reducer = new LifecycleReducer(SeatRuleName(method), ctx =>
+            body(ctx, ctx.Input<TInput>(ctx.Sender)!.Value)
+        );
         _seatRules.Add(new AfterStepRule(method, typeof(TInput)) { Reducer = Add(reducer).Predicted() });
     }
 
@@ -389,7 +391,13 @@ public sealed class WorldBuilder
     /// <summary>The number keeps overloads apart.</summary>
     private string SeatRuleName(string method) => $"${method}#{_seatRules.Count}";
 
-    private void AddTouch(string method, Type? own, Type other, double radius, Action<ReducerContext, object?, object> body)
+    private void AddTouch(
+        string method,
+        Type? own,
+        Type other,
+        double radius,
+        Action<ReducerContext, object?, object> body
+    )
     {
         var rule = new TouchRule(method, own, other, radius, body);
         rule.Reducer = SystemReducer<TouchedRows>(SeatRuleName(method), Run).Predicted();

@@ -181,8 +181,7 @@ describe('smoothed fields', () => {
 
   it("can be parts of a struct, such as a body's pose, whose other parts are current", () => {
     const { table, change, frame } = drawing(['body.at']);
-    const put = (atMs: number, x: number, shape: string) =>
-      change({ id: 1, body: { at: { x }, shape } }, atMs);
+    const put = (atMs: number, x: number, shape: string) => change({ id: 1, body: { at: { x }, shape } }, atMs);
     put(0, 0, 'Box');
     put(10_000, 30, 'Box');
     put(10_050, 30, 'Sphere');

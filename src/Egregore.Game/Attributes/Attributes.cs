@@ -337,8 +337,8 @@ public sealed class EventAttribute : Attribute
 
 /// <summary>
 /// Marks a field of a table that clients interpolate linearly, so that it changes in every frame. They draw it
-/// <see cref="Game.SmoothDelayMs">a little</see> in the past. It is a <c>float</c>, a <c>double</c>, an integer of up to 32 bits, or
-/// a struct of these such as <see cref="Position"/>. It cannot be nullable, or the key.
+/// <see cref="Game.SmoothDelayMs">a little</see> in the past. It is a <c>float</c>, a <c>double</c>, an integer of up
+/// to 32 bits, or a struct of these such as <see cref="Position"/>. It cannot be nullable, or the key.
 /// </summary>
 /// <remarks>
 /// It also marks a field of a motion's state, which is then interpolated with the player's position, without that

@@ -144,7 +144,7 @@ internal sealed class NeighbourSender(
         var range = RangeRawOf(session.Seat);
         var isNarrowed = range < _sightRangeRaw;
         _seats.Clear();
-        for (var number = 1; number < session.LocalPlayers.Length; number++)
+        for (var number = 1; number < settings.Game.LocalPlayersMax; number++)
         {
             if (session.FindSeat(number)?.Seat is not { } seat || !bodies.TryPosition(seat, out _, out _, out _))
                 continue;

@@ -31,13 +31,7 @@ internal sealed class SeatBodies
     /// <param name="simulation">Has the tables that the game's visibility rule reads.</param>
     /// <param name="log">Gets the exceptions of that rule.</param>
     /// <param name="time">The clock.</param>
-    public SeatBodies(
-        WorldSettings settings,
-        int botsMax,
-        Simulation simulation,
-        WorldLog log,
-        TimeProvider time
-    )
+    public SeatBodies(WorldSettings settings, int botsMax, Simulation simulation, WorldLog log, TimeProvider time)
     {
         _motion = settings.Motion;
         _simulation = simulation;

@@ -2,7 +2,9 @@ using Egregore.Protocol;
 
 namespace Egregore.World.Client;
 
-/// <summary>A call or a seat rule that the <see cref="Predictor"/> repeats until the server's rows include it.</summary>
+/// <summary>
+/// A call or a seat rule that the <see cref="Predictor"/> repeats until the server's rows include it.
+/// </summary>
 internal class PredictedRun(ReducerDefinition reducer, PeerId sender)
 {
     public ReducerDefinition Reducer => reducer;

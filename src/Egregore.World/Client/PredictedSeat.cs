@@ -37,7 +37,9 @@ public class PredictedSeat(PeerId id, IMotionRules motion, int inputTicks)
     /// <summary>Gets the tick of each new <see cref="Now"/>, also while a correction replays ticks.</summary>
     public Action<long>? Stepped { get; set; }
 
-    /// <summary>The last tick in which a seat rule has changed something. That tick cannot be predicted again.</summary>
+    /// <summary>
+    /// The last tick in which a seat rule has changed something. That tick cannot be predicted again.
+    /// </summary>
     public long RuledTick { get; internal set; }
 
     /// <summary>Reads the server's corrections of this seat.</summary>

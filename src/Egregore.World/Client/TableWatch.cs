@@ -109,7 +109,9 @@ internal sealed class TableWatch(Table table) : IEqualityComparer<object>
         _changes.Enqueue((before, after, timing));
     }
 
-    /// <summary>Reports the rows that have come and gone between two deltas, except those that were predicted.</summary>
+    /// <summary>
+    /// Reports the rows that have come and gone between two deltas, except those that were predicted.
+    /// </summary>
     private void AddBriefRows(ChangeTiming timing, Predictor? predictor)
     {
         foreach (var (row, wasHeld) in LastVersions.Values)

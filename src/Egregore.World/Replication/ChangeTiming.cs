@@ -6,7 +6,9 @@ namespace Egregore.World;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum ChangeKind : byte
 {
-    /// <summary>It shows at once, and its smoothed fields jump: a predicted call, or a connection's first rows.</summary>
+    /// <summary>
+    /// It shows at once, and its smoothed fields jump: a predicted call, or a connection's first rows.
+    /// </summary>
     Immediate,
 
     /// <summary>It shows when the drawn time reaches it.</summary>

@@ -352,7 +352,9 @@ internal sealed class Publisher : ITableVisitor<Feed>
         Datagrams.Send(viewer, Timeline.TimeMs, nowMs);
     }
 
-    /// <summary>If a row's removal is delayed by a lost packet, dead reckoning must not carry it through a wall.</summary>
+    /// <summary>
+    /// If a row's removal is delayed by a lost packet, dead reckoning must not carry it through a wall.
+    /// </summary>
     private void StopDeletedRows(View view)
     {
         foreach (var (version, baseline, isMoving) in view.LastVersions)

@@ -17,7 +17,9 @@ internal sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table
     /// <summary>A correction of a row is smoothed over this period.</summary>
     private const int GlideMs = 100;
 
-    /// <summary>A row that changes from interpolation to prediction gains a round trip and the delay in this time.</summary>
+    /// <summary>
+    /// A row that changes from interpolation to prediction gains a round trip and the delay in this time.
+    /// </summary>
     private const int CatchUpMs = 800;
 
     private readonly Dictionary<TKey, (long EndMs, int LengthMs, TRow Shown, TRow Corrected)> _errors = [];

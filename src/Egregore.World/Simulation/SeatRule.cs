@@ -2,7 +2,9 @@ using Egregore.Protocol;
 
 namespace Egregore.World;
 
-/// <summary>A rule that the engine runs for each seat after its step: a <c>[Touch]</c> or an <c>[AfterStep]</c>.</summary>
+/// <summary>
+/// A rule that the engine runs for each seat after its step: a <c>[Touch]</c> or an <c>[AfterStep]</c>.
+/// </summary>
 /// <param name="method">The name of the game's method, for errors.</param>
 internal abstract class SeatRule(string method)
 {
@@ -50,10 +52,12 @@ internal sealed class TouchRule(
         Own = ownRow is null ? null : FindTable(tables, ownRow);
         Other = FindTable(tables, otherRow);
         if (Own is { IsControlled: false })
-            throw new ArgumentException($"{Method} needs a seat's row first: give {ownRow!.Name} a [Controlled] field.");
+            throw new ArgumentException($"{Method} needs a seat's row first, but {ownRow!.Name} is not [Controlled].");
     }
 
-    /// <summary>Runs the game's method, if both rows still exist. It reads them as a reducer does, for replays.</summary>
+    /// <summary>
+    /// Runs the game's method, if both rows still exist. It reads them as a reducer does, for replays.
+    /// </summary>
     public void Run(ReducerContext ctx, TouchedRows keys)
     {
         var own = Own is null ? null : ctx.Db.Find(Own.Name)!.FindByKey(keys.Own.Span);

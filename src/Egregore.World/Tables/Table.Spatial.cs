@@ -57,7 +57,7 @@ public sealed partial class Table<TRow, TKey>
     /// </summary>
     /// <inheritdoc cref="Near" path="/param"/>
     /// <inheritdoc cref="Near" path="/exception"/>
-    /// <example><code>foreach (var blob in Blobs.Touching(ctx.Here, radius: 1)) Blobs.Delete(blob.Id);</code></example>
+    /// <example><code>foreach (var coin in Coins.Touching(ctx.Here, radius: 1)) Coins.Delete(coin.Id);</code></example>
     public IReadOnlyList<TRow> Touching(Position centre, double radius) => Touching(centre, centre, radius);
 
     /// <summary>

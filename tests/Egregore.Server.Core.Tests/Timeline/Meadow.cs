@@ -134,7 +134,13 @@ public sealed partial class Lawn : Game
 
     protected override Netcode Netcode => IsRollback ? Netcode.Rollback : Netcode.Replicated;
 
-    protected override IMotion Motion => new TopDown { Speed = 8, Width = 100, Height = 40 };
+    protected override IMotion Motion =>
+        new TopDown
+        {
+            Speed = 8,
+            Width = 100,
+            Height = 40,
+        };
 
     protected override void OnJoin(ReducerContext ctx) => ctx.Teleport(ctx.Sender, Position.At(5, 20));
 

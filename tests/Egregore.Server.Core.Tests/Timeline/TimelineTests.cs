@@ -151,7 +151,23 @@ public sealed class TimelineTests(ITestOutputHelper output)
     public void A_recording_finds_jumps_freezes_and_gaps()
     {
         var recording = new TestRecording<double>(_ => 0);
-        double[][] frames = [[0], [1], [2], [2], [2], [3], [4], [14], [15], [], [17], [18], [18], [18]];
+        double[][] frames =
+        [
+            [0],
+            [1],
+            [2],
+            [2],
+            [2],
+            [3],
+            [4],
+            [14],
+            [15],
+            [],
+            [17],
+            [18],
+            [18],
+            [18],
+        ];
         foreach (var (index, rows) in frames.Index())
             recording.Add(new(16 * index, rows, []));
 
@@ -165,11 +181,16 @@ public sealed class TimelineTests(ITestOutputHelper output)
         return players;
     }
 
-    /// <summary>For each hit: whether the frame of its event, or the one before, is the shot's last, at the wall.</summary>
+    /// <summary>
+    /// For each hit: whether the frame of its event, or the one before, is the shot's last, at the wall.
+    /// </summary>
     private static IEnumerable<bool> AreEndingsTrue(IReadOnlyList<TestFrame<Shot>> frames) =>
         from index in Enumerable.Range(1, frames.Count - 2)
         from hit in frames[index].Events.OfType<Hit>()
-        let drawn = frames.Skip(index - 1).Take(3).Select(frame => frame.Rows.FirstOrDefault(shot => shot.Id == hit.Shot))
+        let drawn = frames
+            .Skip(index - 1)
+            .Take(3)
+            .Select(frame => frame.Rows.FirstOrDefault(shot => shot.Id == hit.Shot))
         let last = drawn.LastOrDefault(shot => shot is not null)
         select drawn.Last() is null && Math.Abs(hit.X - last?.At.X ?? float.MaxValue) <= Stride;
 }

@@ -24,10 +24,7 @@ public sealed class InputProofTests : IDisposable
     [Fact]
     public void The_signed_bytes_never_change() =>
         Assert.Equal(
-            Convert.ToHexString("egregore/inputs/1"u8)
-                + "01020304"
-                + "0607000000000000"
-                + "00000000287F00",
+            Convert.ToHexString("egregore/inputs/1"u8) + "01020304" + "0607000000000000" + "00000000287F00",
             Convert.ToHexString(InputProof.SigningBytes(_signed))
         );
 
