@@ -419,7 +419,11 @@ public sealed class WorldBuilder
 
     private void CheckControl(TableDefinition table)
     {
-        if (table.Control?.InputType is not { } input)
+        if (table.Control is not { InputType: var input } control)
+            return;
+        if (!control.IsSteered && IsStill)
+            throw new ArgumentException($"The step of {table.Name} needs ticks. Give the game a Motion.");
+        if (!control.IsSteered)
             return;
         if (IsStill || (_motion!.InputType ?? input) != input)
         {

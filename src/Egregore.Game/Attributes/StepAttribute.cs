@@ -20,7 +20,8 @@ public sealed class ControlledAttribute : Attribute;
 /// A step takes a row and the input of the game's motion, and optionally a <see cref="ReducerContext"/> in front. It
 /// may read tables, but changes nothing: it returns the next row, with the same key and seat. A seat's rows are stepped
 /// in the order of their tables, before <c>OnTick</c>. If a step throws, its row stays, and the error is logged. A
-/// crash can lose the last two seconds of a durable row's steps.
+/// crash can lose the last two seconds of a durable row's steps. Leave out the input for a row that flies by itself:
+/// other players then interpolate it even over a direct link, so that they see it hit.
 /// </remarks>
 /// <example>
 /// <code>

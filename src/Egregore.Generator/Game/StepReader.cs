@@ -13,9 +13,9 @@ internal static class StepReader
         {
             var row = method.ReturnType;
             var problem =
-                InputOf(method) is null || Find(row, "Table") is null
+                !IsStep(method) || Find(row, "Table") is null
                     ? $"declare it as 'Row {method.Name}(Row row, Pad pad)', with a table's record and the struct of "
-                        + "the game's input. 'ReducerContext ctx' may come first"
+                        + "the game's input, if it needs that. 'ReducerContext ctx' may come first"
                 : !SymbolEqualityComparer.Default.Equals(row.ContainingType, context.Game)
                     ? $"move {method.Name} into the class that declares the table {row.Name}"
                 : FieldsOf((INamedTypeSymbol)row)?.Any(IsSeat) == false
@@ -51,24 +51,27 @@ internal static class StepReader
             : null;
         if (problem is not null)
             context.Fail(GameErrorKind.Step, seat, problem);
-        if (problem is not null || InputOf(steps[0]) is not { } input)
+        if (problem is not null || !IsStep(steps[0]))
             return "";
         var index = key == seat.Name ? "null" : $"\"{GameNames.Snake(seat.Name)}\"";
-        return $".Controlled<{TypeNames.CSharp(input)}>(static row => row.@{seat.Name}, {index}, "
-            + $"(ctx, r, i) => @{steps[0].Name}({(TakesContext(steps[0]) ? "ctx, " : "")}r, i))";
+        var (input, parameters) = ParametersOf(steps[0]).ElementAtOrDefault(1) is { } pad
+            ? ($"<{TypeNames.CSharp(pad.Type)}>", "r, i")
+            : ("", "r");
+        return $".Controlled{input}(static row => row.@{seat.Name}, {index}, "
+            + $"(ctx, {parameters}) => @{steps[0].Name}({(TakesContext(steps[0]) ? "ctx, " : "")}{parameters}))";
     }
 
-    /// <summary>Null if the method does not have the shape of a step.</summary>
-    private static ITypeSymbol? InputOf(IMethodSymbol method)
-    {
-        var parameters = method.Parameters.Skip(TakesContext(method) ? 1 : 0).ToArray();
-        return
-            method.Arity == 0
-            && !HasRefParameters(method)
-            && parameters.Length == 2
-            && SymbolEqualityComparer.Default.Equals(parameters[0].Type, method.ReturnType)
-            && parameters[1].Type is { IsUnmanagedType: true, NullableAnnotation: not NullableAnnotation.Annotated }
-            ? parameters[1].Type
-            : null;
-    }
+    /// <summary>Whether a method takes the row that it returns, and at most an input after it.</summary>
+    private static bool IsStep(IMethodSymbol method) =>
+        method.Arity == 0
+        && !HasRefParameters(method)
+        && ParametersOf(method) is { Length: 1 or 2 } parameters
+        && SymbolEqualityComparer.Default.Equals(parameters[0].Type, method.ReturnType)
+        && parameters.Skip(1).All(IsInput);
+
+    private static bool IsInput(IParameterSymbol parameter) =>
+        parameter.Type is { IsUnmanagedType: true, NullableAnnotation: not NullableAnnotation.Annotated };
+
+    private static IParameterSymbol[] ParametersOf(IMethodSymbol step) =>
+        [.. step.Parameters.Skip(TakesContext(step) ? 1 : 0)];
 }

@@ -312,7 +312,7 @@ public sealed class Predictor : ISeatRuleRunner
         foreach (var seat in Linked)
         {
             if (seat.Id == id)
-                return true;
+                return table.Definition.Control.IsSteered;
         }
 
         return FindSeat(id) is not null;
@@ -344,6 +344,7 @@ public sealed class Predictor : ISeatRuleRunner
         var rows = Steps!.Of(seat.Id);
         // Only deltas of smoothed fields say to which tick they belong.
         rows.RemoveAll(static one => one.Table.Definition.SmoothFields.Count == 0);
+        rows.RemoveAll(static one => !one.Table.Definition.Control!.IsSteered);
         // Rows that the server has not changed for a second are at rest.
         from = Math.Max(from, _linkedTick - Db.Definition.Motion!.TickRateHz);
         for (var tick = from + 1; tick <= _linkedTick && rows.Count > 0; tick++)

@@ -13,6 +13,9 @@ internal abstract class RowControl
 
     public abstract Type InputType { get; }
 
+    /// <summary>Whether its step takes an input. Only then do a neighbour's inputs tell more than the server.</summary>
+    public bool IsSteered => InputType != typeof(NoInput);
+
     public abstract PeerId SeatOf(object row);
 
     /// <summary>Null if the table has no positions.</summary>
@@ -51,6 +54,9 @@ internal abstract class RowControl
             throw new ReducerRejectedException($"a seat can control at most {RowsPerSeatMax} rows");
     }
 }
+
+/// <summary>The input of a step that takes none.</summary>
+internal readonly struct NoInput;
 
 /// <summary>One version of a row in a controlled table.</summary>
 internal readonly struct ControlledRow(Table table, object row)

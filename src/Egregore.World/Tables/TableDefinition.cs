@@ -596,6 +596,13 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         return this;
     }
 
+    /// <summary>The same for a step that takes no input.</summary>
+    public TableDefinition<TRow, TKey> Controlled(
+        Func<TRow, PeerId> seat,
+        string? index,
+        Func<ReducerContext, TRow, TRow> step
+    ) => Controlled<NoInput>(seat, index, (ctx, row, _) => step(ctx, row));
+
     /// <summary>Keeps the rows in memory only.</summary>
     public TableDefinition<TRow, TKey> NotDurable()
     {

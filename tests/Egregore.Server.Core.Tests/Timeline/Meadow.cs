@@ -65,7 +65,7 @@ public sealed partial class Meadow : Game
         };
 
     [Step]
-    private static Arrow Fly(Arrow arrow, Pad pad) =>
+    private static Arrow Fly(Arrow arrow) =>
         arrow with
         {
             At = arrow.At + new Vector2(ArrowStride, 0),

@@ -63,7 +63,7 @@ internal sealed partial class Darters : GameSystem
     }
 
     [Step]
-    private static Dart Fly(Dart dart, TopDownInput input) =>
+    private static Dart Fly(Dart dart) =>
         dart.StepsLeft == 0
             ? dart
             : dart with
