@@ -506,7 +506,7 @@ public sealed class ClientCache
             done = _pending.FindAll(action => action.Transaction != 0 && action.Transaction <= Transaction);
             _pending.RemoveAll(done.Contains);
         }
-        if (header.ConfirmedTick is { } tick)
+        if (code == RefusalCode.None && header.ConfirmedTick is { } tick)
             Predictor.ConfirmRules(tick);
         Predictor.Redo(header.TimeMs);
         RaiseChanges(header.TimeMs == 0 ? default : new(ChangeKind.Delayed, header.TimeMs), isCorrection: true);

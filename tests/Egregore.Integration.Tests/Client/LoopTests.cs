@@ -20,11 +20,11 @@ public sealed class LoopTests
 
         stop();
         var call = ada.CallAsync(Horde.Calls.Record("find", 0));
-        await GameServer.UntilAsync(() => call.IsCompleted && Behind() % Horde.Stride > 0, [ada]);
+        await GameServer.UntilAsync(() => call.IsCompleted && Ahead() % Horde.Stride > 0, [ada]);
         Assert.Equal(["count"], texts);
         Assert.InRange(ada.TimeMs - ada.Table<Horde.Beat, int>().Find(0)!.LastMs, -30_000, 30_000);
 
-        int Behind() =>
-            ada.Table<Horde.Monster, int>().Find(0)!.At.RawX - ada.Smoothed<Horde.Monster, int>()[0].At.RawX;
+        // The table has the last version that is due, from which the smoothed row moves on.
+        int Ahead() => ada.Smoothed<Horde.Monster, int>()[0].At.RawX - ada.Table<Horde.Monster, int>().Find(0)!.At.RawX;
     }
 }
