@@ -116,7 +116,7 @@ enum {
   EGREGORE_MESSAGE_MODULE,         /* The module `text` has sent `size` bytes at `value`. */
   EGREGORE_MESSAGE_MODULE_FAILURE, /* `text` is the exception of a module's client part. */
   EGREGORE_MESSAGE_MODULE_EVENT,   /* The client part of the module `text` has emitted `size` bytes at `value`. */
-  EGREGORE_MESSAGE_CANCELLED       /* A rollback has undone an event. Use the game's ..._cancelled_ functions. */
+  EGREGORE_MESSAGE_CANCELLED       /* A predicted event was wrong. Use the game's ..._cancelled_ functions. */
 };
 
 /* Something that has happened since the previous update. Fields that its kind does not use are zero or empty. */

@@ -50,6 +50,7 @@ public sealed class ClientCore
         var context = Context = new ClientContext(platform, publicKey.ToArray(), world, options) { NowMs = nowMs };
         var prediction = new Prediction(context.Self, context.Motion);
         Events = new GameEvents(world);
+        context.Cache.Predictor.Events.Listener = Events;
         _crypto = new PlatformCrypto(platform);
         _neighbours = new NeighbourTable(context);
 

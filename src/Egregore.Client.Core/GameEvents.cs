@@ -18,16 +18,16 @@ public sealed class GameEvents : IPredictedEventListener
 
     /// <summary>
     /// Raised once for each <see cref="Prediction"/>: with true if the server has confirmed the event, and with false
-    /// if a rollback has cancelled it.
+    /// if the prediction was wrong.
     /// </summary>
     public event Action<uint, bool>? Settled;
 
-    /// <summary>Raised with the record of an event that a rollback has cancelled.</summary>
+    /// <summary>Raised with the record of a predicted event that has not happened.</summary>
     public event Action<object>? Cancelled;
 
     /// <summary>
-    /// During <see cref="Received"/>: the number of an event that a rollback room's client has emitted itself. It is 0
-    /// for an event from the server.
+    /// During <see cref="Received"/>: the number of an event that this client has predicted. It is 0 for an event
+    /// from the server.
     /// </summary>
     public uint Prediction { get; private set; }
 

@@ -16,8 +16,8 @@ public sealed partial class GameClient
     /// Calls a listener with each later event of one type, in <see cref="Update"/>, when the rows of its transaction
     /// are drawn.
     /// </summary>
-    /// <param name="listener">Gets each event once. In a rollback room, it may be a predicted one.</param>
-    /// <param name="cancelled">Gets a predicted event again if a rollback cancels it.</param>
+    /// <param name="listener">Gets each event once. It may be a predicted one.</param>
+    /// <param name="cancelled">Gets a predicted event again if it turns out not to have happened.</param>
     /// <returns>An action that removes the listener.</returns>
     /// <exception cref="ArgumentException">The record is not an <c>[Event]</c> of the game or its modules.</exception>
     public Action On<TEvent>(Action<TEvent> listener, Action<TEvent>? cancelled = null)

@@ -41,7 +41,7 @@ public sealed partial class TestPlayer
     }
 
     /// <summary>
-    /// The events of <see cref="Events{TEvent}"/> that a rollback has cancelled after they were played.
+    /// The events of <see cref="Events{TEvent}"/> that were predicted and played, but have not happened.
     /// </summary>
     public IReadOnlyList<TEvent> CancelledEvents<TEvent>()
         where TEvent : class, IFlatTable<TEvent> => Played<TEvent>(_cancelledEvents);

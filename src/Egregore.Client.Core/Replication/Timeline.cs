@@ -16,17 +16,17 @@ public sealed class Timeline
     private readonly ClientCache _cache;
     private readonly ServerClock _clock;
     private readonly List<IDrawnTable> _tables = [];
-    private readonly Queue<(object Value, bool IsCancelled, EventTiming Timing)> _events = new();
+    private readonly List<(object Value, bool IsCancelled, EventTiming Timing)> _events = [];
 
     internal Timeline(ClientCache cache, GameEvents events, ServerClock clock)
     {
         _cache = cache;
         _clock = clock;
-        events.Received += (_, value, _) => Add(value, isCancelled: false, events.Timing);
-        events.Cancelled += value => Add(value, isCancelled: true, timing: default);
+        events.Received += (_, value, _) => Add(value, isCancelled: false, events.Timing, events.Prediction != 0);
+        events.Cancelled += value => Add(value, isCancelled: true, timing: default, isPredicted: false);
     }
 
-    /// <summary>Raised with an event's record when it is due, and with true if a rollback has cancelled it.</summary>
+    /// <summary>Raised with an event's record when it is due, and with true if its prediction was wrong.</summary>
     public event Action<object, bool>? Played;
 
     /// <summary>A table as it is drawn. It follows the timeline from the first call on.</summary>
@@ -61,23 +61,26 @@ public sealed class Timeline
     /// <summary>Plays the events that are due in the current frame.</summary>
     public void PlayEvents()
     {
-        while (_events.TryPeek(out var next) && IsDue(next.Timing, _clock.Times))
+        while (_events.Count > 0 && IsDue(_events[0].Timing, _clock.Times))
             PlayNext();
     }
 
     private static bool IsDue(EventTiming timing, in DrawnTimes times) =>
-        timing == default || times.HaveReached(timing.AtMs, timing.IsInterpolated);
+        timing.AtMs == 0 || times.HaveReached(timing.AtMs, timing.IsInterpolated);
 
-    private void Add(object value, bool isCancelled, EventTiming timing)
+    private void Add(object value, bool isCancelled, EventTiming timing, bool isPredicted)
     {
-        _events.Enqueue((value, isCancelled, timing));
+        // A prediction does not wait behind the events of interpolated rows.
+        var index = isPredicted ? _events.FindIndex(static waiting => waiting.Timing.AtMs != 0) : -1;
+        _events.Insert(index < 0 ? _events.Count : index, (value, isCancelled, timing));
         if (_events.Count > EventsMax)
             PlayNext();
     }
 
     private void PlayNext()
     {
-        var (value, isCancelled, _) = _events.Dequeue();
+        var (value, isCancelled, _) = _events[0];
+        _events.RemoveAt(0);
         Played?.Invoke(value, isCancelled);
     }
 }

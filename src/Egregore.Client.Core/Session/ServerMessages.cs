@@ -83,8 +83,9 @@ internal sealed class ServerMessages(ClientCore client)
             case Kind.CallResult or Kind.Delta:
                 return ReceiveRows(kind, payload) == RefusalCode.None;
             case Kind.Event when ModuleMessageView.TryRead(payload, out var emitted) == Ok:
-                var serverMs = client.Context.NowMs + client.ServerOffsetMs;
-                return client.Events.Receive(emitted, EventTiming.Unpack(sequence, serverMs));
+                var timing = EventTiming.Unpack(sequence, client.Context.NowMs + client.ServerOffsetMs);
+                var wasPlayed = timing.IsOfOwnRule && client.Cache.Predictor.Events.Confirm(emitted.Name);
+                return wasPlayed || client.Events.Receive(emitted, timing);
             case Kind.Snapshot:
                 return client.Interest.ReceiveSnapshot(sequence, payload);
             case Kind.Seat:

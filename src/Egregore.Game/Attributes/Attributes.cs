@@ -328,9 +328,9 @@ public sealed class ReducerAttribute : Attribute
 public sealed class EventAttribute : Attribute
 {
     /// <summary>
-    /// In a rollback room, whether clients hold the event back until the server has confirmed its tick. Set it for
-    /// events that a late input must not undo, such as a goal. Default false: the event plays as soon as it is
-    /// predicted.
+    /// Whether clients that predict the event hold it back until the server has confirmed it. They predict the events
+    /// of a rollback room, and of their own seats' <c>[Touch]</c> and <c>[AfterStep]</c> methods. Set it for events
+    /// that must be exact, such as a goal. Default false: the event plays as soon as it is predicted.
     /// </summary>
     public bool Confirmed { get; init; }
 }

@@ -31,7 +31,7 @@ public readonly record struct DrawnTimes(double SmoothMs, double PlayersMs, int 
 
 /// <summary>
 /// One table as a client draws it. Each change of the cache waits here until the drawn time reaches its transaction.
-/// Pages do the same in <c>web/src/client/timeline.ts</c>.
+/// Pages do the same in <c>web/src/client/drawn.ts</c>.
 /// </summary>
 /// <remarks>The changes of one row keep their order. One that shows at once takes the earlier ones with it.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]

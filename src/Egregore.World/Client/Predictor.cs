@@ -53,6 +53,10 @@ public sealed class Predictor : ISeatRuleRunner
         _calls = calls;
         _statesAtCall = new Avatars(Db.Definition.Motion);
         _confirmed = new object?[Db.Tables.Length];
+        if (_simulation.SeatRules is null)
+            return;
+        _simulation.Context.Events = [];
+        _simulation.Context.EventBytesMax = Transactor.EventBytesMax;
     }
 
     /// <summary>The local seats.</summary>
@@ -60,6 +64,9 @@ public sealed class Predictor : ISeatRuleRunner
 
     /// <summary>The neighbours to predict. Call <see cref="Repeat"/> after a change.</summary>
     public List<LinkedSeat> Linked { get; } = [];
+
+    /// <summary>The events of the local seats' rules.</summary>
+    public RuleEvents Events { get; } = new();
 
     /// <summary>When the newest tick is drawn, on the clock of smoothed fields, in milliseconds.</summary>
     public long ShownMs { get; set; }
@@ -76,6 +83,7 @@ public sealed class Predictor : ISeatRuleRunner
             Undo();
             Linked.Clear();
             _rules.Clear();
+            Events.CancelAll();
             foreach (var seat in Seats)
             {
                 seat.Rows.Clear();
@@ -195,6 +203,7 @@ public sealed class Predictor : ISeatRuleRunner
         later.ForEach(static call => call.States = null);
         _rules.RemoveAll(rule => rule.Sender == seat.Id && MotionClock.Expand(rule.Tick, tick) > tick);
         seat.RuledTick = Math.Min(seat.RuledTick, tick);
+        Events.OnCorrected();
         Undo();
         Redo();
         seat.Stepped?.Invoke(tick);
@@ -235,9 +244,9 @@ public sealed class Predictor : ISeatRuleRunner
             Seed = (uint)call.Tick,
             HasFailed = _hasRuleFailed,
         };
-        RunFirst(rule, seat);
+        var hasEvents = RunFirst(rule, seat) && PlayEvents(call.Tick);
         _hasRuleFailed = rule.HasFailed;
-        if (rule.Changes.Count > 0 || _simulation.Context.FindMove(seat.Id) is not null)
+        if (hasEvents || rule.Changes.Count > 0 || _simulation.Context.FindMove(seat.Id) is not null)
             seat.RuledTick = call.Tick;
         if (rule.Changes.Count == 0)
             return;
@@ -253,6 +262,8 @@ public sealed class Predictor : ISeatRuleRunner
     /// <param name="lowBits">Those of the last such tick.</param>
     internal void ConfirmRules(ushort lowBits)
     {
+        if (Rules is null)
+            return;
         var deletedTicks = Clock.TickAt(DeletedMsMin);
         for (var i = _rules.Count - 1; i >= 0; i--)
         {
@@ -262,6 +273,9 @@ public sealed class Predictor : ISeatRuleRunner
             if (ticksAgo >= (_rules[i].Deletions.Count == 0 ? 0 : deletedTicks))
                 _rules.RemoveAt(i);
         }
+
+        // The server's events follow the delta of their tick.
+        Events.Cancel((ushort)(lowBits - (2 * deletedTicks)));
     }
 
     /// <summary>Returns the tables to the server's rows.</summary>
@@ -327,6 +341,19 @@ public sealed class Predictor : ISeatRuleRunner
         }
 
         return null;
+    }
+
+    /// <summary>Plays the events of the last run that reach a local seat. Returns whether it has emitted any.</summary>
+    private bool PlayEvents(long tick)
+    {
+        var events = _simulation.Context.Events!;
+        foreach (var emitted in events)
+        {
+            if (Seats.Exists(seat => emitted.Reaches(seat.Id, Db.Definition.Motion!.Position(seat.Now))))
+                Events.Play(tick, emitted);
+        }
+
+        return events.Count > 0;
     }
 
     private void RestartLinked(LinkedSeat seat)
@@ -411,7 +438,8 @@ public sealed class Predictor : ISeatRuleRunner
     }
 
     /// <summary>Runs a call between two steps of its seat, which keeps what the call does to it.</summary>
-    private void RunFirst(PredictedRun call, PredictedSeat? seat)
+    /// <returns>Whether it has committed.</returns>
+    private bool RunFirst(PredictedRun call, PredictedSeat? seat)
     {
         call.Order = ++_lastOrder;
         call.Rows.Clear();
@@ -421,11 +449,13 @@ public sealed class Predictor : ISeatRuleRunner
             _simulation.Avatars.Set(seat.Id, seat.Now);
         }
 
-        if (TryRun(call, states: null) && seat is not null)
+        var hasCommitted = TryRun(call, states: null);
+        if (hasCommitted && seat is not null)
             KeepEffects(call, seat);
         call.States = _simulation.Context.AskedStates.ToArray();
         // What it does to another local seat arrives as that seat's correction.
         ShowSeats();
+        return hasCommitted;
     }
 
     private void KeepEffects(PredictedRun call, PredictedSeat seat)

@@ -14,7 +14,7 @@ public abstract class EventDefinition
     /// <summary>The event's name on the wire.</summary>
     public string Name { get; }
 
-    /// <summary>Whether clients of a rollback room play it only once its tick is confirmed.</summary>
+    /// <summary>Whether clients that predict it play it only once the server has confirmed it.</summary>
     public bool IsHeldBack { get; internal init; }
 
     /// <summary>The schema of its fields.</summary>
@@ -55,6 +55,9 @@ public readonly struct EmittedEvent
 
     /// <summary>The session whose client plays it at once, since that has caused it; 0 if there is none.</summary>
     internal ulong Author { get; init; }
+
+    /// <summary>Whether that client predicts the rule that has emitted it.</summary>
+    internal bool IsOfSeatRule { get; init; }
 
     /// <summary>Null unless it goes to a single player.</summary>
     internal PeerId? Recipient => _audience.Radius == EventAudience.OnePlayer ? _audience.Player : null;

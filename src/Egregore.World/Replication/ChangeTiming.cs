@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Egregore.World;
 
-/// <summary>How a client draws the change of a row. <c>web/src/client/timeline.ts</c> has the same numbers.</summary>
+/// <summary>How a client draws the change of a row. <c>web/src/client/timing.ts</c> has the same numbers.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum ChangeKind : byte
 {

@@ -14,7 +14,7 @@ public interface IPredictedEventListener
     uint Play(ReadOnlySpan<byte> message);
 
     /// <summary>
-    /// Called once for each played event: the server has confirmed it, or a rollback has cancelled it.
+    /// Called once for each played event: the server has confirmed it, or its prediction was wrong.
     /// </summary>
     void Settle(uint number, bool isConfirmed);
 }

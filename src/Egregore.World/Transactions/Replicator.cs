@@ -117,12 +117,13 @@ public sealed class Replicator
         if (call.DueMs is null)
             _publisher.Reliable.Add(number, changes, isCall: call.Request != 0);
         var drawnWith = _publisher.Timeline.Add(number, changes, events.Count > 0, timeMs);
+        var session = call.Author?.Session ?? 0;
+        var isSeatRule = call.Author is not null && call.Request == 0;
         for (var i = 0; i < events.Count; i++)
-            events[i] = events[i] with { DrawnWith = drawnWith, Author = call.Author?.Session ?? 0 };
+            events[i] = events[i] with { DrawnWith = drawnWith, Author = session, IsOfSeatRule = isSeatRule };
         if (call.Author is not { Views: not null } author)
             return;
-        var isSeatRule = call.Request == 0;
-        if (isSeatRule && changes.Count > 0)
+        if (isSeatRule && changes.Count + events.Count > 0)
             author.RuleTicks.Enqueue((number, call.PredictedTick));
         foreach (var change in changes)
         {
@@ -206,9 +207,16 @@ public sealed class Replicator
     {
         if (viewer.Simulates(emitted.SimulatedTick))
             return;
-        var timing = new EventTiming(_publisher.Timeline.TimeMs, emitted.DrawnWith == DrawnWith.Interpolation);
-        var isAtOnce = emitted.DrawnWith == DrawnWith.Arrival || emitted.Author == viewer.Session;
-        viewer.Events.Add((emitted.Message, isAtOnce ? default : timing));
+        viewer.Events.Add((emitted.Message, TimingOf(emitted, viewer)));
         viewer.EventBytes += emitted.Message.Length;
+    }
+
+    private EventTiming TimingOf(in EmittedEvent emitted, Viewer viewer)
+    {
+        if (emitted.Author == viewer.Session)
+            return emitted.IsOfSeatRule ? EventTiming.OfOwnRule : default;
+        if (emitted.DrawnWith == DrawnWith.Arrival)
+            return default;
+        return new(_publisher.Timeline.TimeMs, emitted.DrawnWith == DrawnWith.Interpolation);
     }
 }

@@ -43,6 +43,15 @@ public sealed partial class Meadow : Game
         [Radius] float Radius = 0.2f
     );
 
+    [Event]
+    public partial record Struck(int Arrow, Vector2 At);
+
+    [Event]
+    public partial record Tasted(int Berry);
+
+    [Event(Confirmed = true)]
+    public partial record Swallowed(int Berry);
+
     protected override IMotion Motion => new Controls<Pad> { TickRateHz = 30 };
 
     protected override void OnJoin(ReducerContext ctx) => Heroes.Put(new Hero(ctx.Sender, Vector2.Zero));
@@ -89,6 +98,8 @@ public sealed partial class Meadow : Game
         if (berry.IsBitter)
             throw ctx.Reject("Too bitter.");
         Berries.Delete(berry.Id);
+        ctx.Emit(new Tasted(berry.Id));
+        ctx.Emit(new Swallowed(berry.Id));
         Heroes.Put(hero with { Berries = hero.Berries + 1 });
     }
 
@@ -96,6 +107,7 @@ public sealed partial class Meadow : Game
     private static void Hit(ReducerContext ctx, Arrow arrow, Target target)
     {
         Arrows.Delete(arrow.Id);
+        ctx.Emit(new Struck(arrow.Id, target.At));
         if (target.Health > 1)
             Targets.Put(target with { Health = target.Health - 1 });
         else

@@ -89,8 +89,12 @@ public sealed class SeatRuleTests(ITestOutputHelper output)
         ada.Move(Right);
         _world.AdvanceUntil(() => ada.Rows<Berry>().Count == 0);
         Assert.Equal(1, ada.Sees<Hero>(ada.Id)!.Berries);
+        Assert.Single(ada.Events<Tasted>());
         _world.Advance(seconds: 1.5);
 
+        Assert.Equal(ada.Events<Tasted>(), ada.CancelledEvents<Tasted>());
+        Assert.Empty(ada.Events<Swallowed>());
+        Assert.Empty(bob.Events<Tasted>());
         Assert.Single(ada.Smoothed<Berry, int>());
         Assert.Equal(0, ada.Sees<Hero>(ada.Id)!.Berries);
     }
@@ -118,6 +122,36 @@ public sealed class SeatRuleTests(ITestOutputHelper output)
         Assert.Equal(0, targets.Measure(target => (target.At.X, 0)).Gaps);
         if (speed == 0)
             Assert.Equal(healths.OrderDescending(), healths);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(-0.05f)]
+    public void A_hit_plays_once_as_its_shot_vanishes_for_the_shooter_and_for_a_linked_friend(float speed)
+    {
+        TestPlayer[] players = [Join("Ada"), Join("Bob")];
+        _world.AdvanceUntil(() => players[1].ClientCore.Cache.Predictor.Linked.Count == 1);
+        players[0].Call(Calls.Place(id: 1, x: 14.5f, health: 5, speed));
+        var recordings = Array.ConvertAll(players, player => player.Record<Arrow, int>());
+        players[0].Move(new Pad(default, Fire: true));
+        _world.Advance(seconds: 4);
+
+        foreach (var frames in recordings.Select(recording => recording.Frames))
+        {
+            var hits = frames.SelectMany(frame => frame.Events.OfType<Struck>().Select(hit => (frame, hit))).ToArray();
+            Assert.Equal(5, hits.Length);
+            foreach (var (frame, hit) in hits)
+            {
+                var drawn = frames.Where(one => one.Rows.Any(arrow => arrow.Id == hit.Arrow)).ToArray();
+                Assert.InRange(frame.TimeMs - drawn[^1].TimeMs, 0, 17);
+                Assert.InRange(XIn(drawn[0]), 0, ArrowStride);
+                Assert.InRange(hit.At.X - XIn(drawn[^1]), -ArrowStride, 2 * ArrowStride);
+
+                float XIn(TestFrame<Arrow> one) => one.Rows.Single(arrow => arrow.Id == hit.Arrow).At.X;
+            }
+        }
+
+        Assert.Empty(players[0].CancelledEvents<Struck>());
     }
 
     [Theory]

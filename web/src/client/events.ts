@@ -5,7 +5,7 @@ import { call } from './table';
 /** What a page calls to listen to an event. Returns a function that unsubscribes. */
 export type OnEvent = (listener: Listener) => () => void;
 
-/** `confirmed` resolves with false if a rollback cancels the event, and with true once the server has confirmed it. */
+/** `confirmed` resolves with true once the server has confirmed the event, and with false if it is cancelled. */
 type Listener = (event: Row, confirmed: Promise<boolean>) => void;
 
 /** One `[Event]` of the game, and its listeners. */
