@@ -67,8 +67,10 @@ const client: Plugin = {
       replay: await emit('replay.js', 'src/runtime/replay.ts'),
       network: await emit('network.js', 'src/network/main.ts'),
       leaderboard: await emit('leaderboard.js', 'src/client/leaderboard.ts'),
+      matches: await emit('matches.js', 'src/client/matches.ts'),
       saves: await emit('saves.js', 'src/client/saves.ts'),
       shared: await emit('shared.js', 'src/client/shared.ts'),
+      drawn: await emit('drawn.js', 'src/client/drawn.ts'),
       maps: await emit('maps.js', 'src/maps/main.ts'),
     };
     this.emitFile({ type: 'asset', fileName: 'egregore.js', source: await bundle('src/client/main.ts', { BUNDLES }) });

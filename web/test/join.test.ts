@@ -14,6 +14,10 @@ vi.mock('../src/interop/crypto', async (original) => {
   const fakes = { cryptoStart: async () => '', cryptoPublicKey: key, playerKey: key, sign: async () => key() };
   return { ...(await original<object>()), ...fakes };
 });
+vi.mock('../src/client/bundles', async () => {
+  const matches = await import('../src/client/matches');
+  return { importBundle: async () => matches };
+});
 vi.mock('../src/client/loop', () => ({
   runInPage({ step }: { step(): void }) {
     const timer = setInterval(step, 50);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { GameDescription } from '../src/client/description';
+import { DrawnTable } from '../src/client/drawn';
 import type { Row } from '../src/client/rows';
 import { Timeline } from '../src/client/timeline';
 import { ChangeKind } from '../src/client/timing';
@@ -8,7 +9,8 @@ const DELAY_MS = 150;
 
 /** One table, and a page that draws it. */
 function drawing(smooth: string[], delayMs = DELAY_MS) {
-  const timeline = new Timeline({ tables: [{ key: 'id', smooth, isOnTimeline: true }] } as GameDescription);
+  const game = { tables: [{ key: 'id', smooth, isOnTimeline: true }] } as GameDescription;
+  const timeline = new Timeline(game, DrawnTable);
   const frame = (timeMs: number) => timeline.draw({ smoothTimeMs: timeMs, playersTimeMs: timeMs + 50, delayMs }, []);
   frame(0);
   return {

@@ -5,8 +5,10 @@ interface Bundles {
   replay: typeof import('../runtime/replay');
   network: NetworkBundle;
   leaderboard: typeof import('./leaderboard');
+  matches: typeof import('./matches');
   saves: typeof import('./saves');
   shared: typeof import('./shared');
+  drawn: typeof import('./drawn');
   maps: typeof import('../maps/main');
 }
 

@@ -5,7 +5,7 @@ import type { Envelope, Read } from '../wire/messages';
 import type { GameDescription } from './description';
 import type { Point, PlayerSample } from './players';
 import type { Row } from './rows';
-import type { EventTiming, Timing } from './timing';
+import type { DrawnTimes, EventTiming, Timing } from './timing';
 
 /** The player and the room of a join. */
 export interface Identity {
@@ -53,14 +53,9 @@ export interface CoreHost {
 }
 
 /** What a core shows at one moment. */
-export interface Frame {
-  /** The estimated time of the server, and the earlier one at which smoothed fields are drawn. */
+export interface Frame extends DrawnTimes {
+  /** The estimated time of the server. */
   timeMs: number;
-  smoothTimeMs: number;
-  /** The server time at which other players are drawn; infinite unless that is in the past. */
-  playersTimeMs: number;
-  /** The interpolation delay. A rollback room interpolates over one tick. */
-  delayMs: number;
   rttMs: number | null;
   /** Whether the player has a position, and all rows have arrived. */
   isReady: boolean;

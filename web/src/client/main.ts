@@ -4,8 +4,10 @@ import { sleep } from '../interop/clock';
 import { cryptoStart, playerKey } from '../interop/crypto';
 import { EgregoreError, isTransient, type ErrorCode } from '../interop/errors';
 import {
+  Refused,
   request,
   sessionAddress,
+  sessionFind,
   sessionFindPlayer,
   sessionLeave,
   sessionRoom,
@@ -22,7 +24,6 @@ import type { GameDescription } from './description';
 import { avoidsServer, hostsOf, hostsScript, requireServer } from './hosts';
 import { describe, logInEarly, pageLogin } from './login';
 import { runInPage } from './loop';
-import { matchSearch } from './matches';
 import { offerOverlay, prepareNetwork } from './network';
 import type { JoinOptions } from './options';
 import { playerId } from './players';
@@ -32,6 +33,7 @@ import { setResumed } from './resume';
 import { dotnet, loadRuntime } from './runtime';
 import { connectScript, lacksScript } from './scripts';
 import { SIGN_IN_REDIRECT, rememberName, restoreQuery, tabValue } from '../interop/store';
+import { isDrawn } from './timeline';
 import { enterWorld, type EnterOptions, type World } from './world';
 
 export { linkWithStrangers } from '../interop/consent';
@@ -89,7 +91,7 @@ let joined: Joined | null = null;
 let world: World | null = null;
 /** The player of the current join. It outlasts `signed-out`, since the server may notice a sign-in before the page. */
 let player: string | null = null;
-const parts: Pick<EnterOptions, 'Leaderboard' | 'SharedState'> = {};
+const parts: Pick<EnterOptions, 'Leaderboard' | 'SharedState' | 'DrawnTable'> = {};
 let helper: Promise<Helping> | null = null;
 /** The room that the page's address names, until the player has left it or it was refused. */
 let invited = new URLSearchParams(location.search).get('room');
@@ -311,11 +313,12 @@ function start(): Promise<GameDescription> {
   return loaded;
 }
 
-/** Leaderboards and the shared map are synchronous, so their code has to be there before the world is. */
+/** These parts are synchronous, so their code has to be there before the world is. The login runs meanwhile. */
 async function loadParts({ tables, modules }: GameDescription): Promise<void> {
   const bundles = await Promise.all([
     tables.some(({ name }) => name === 'leaderboard_views') && importBundle('leaderboard'),
     modules.includes('shared-state') && importBundle('shared'),
+    tables.some(isDrawn) && importBundle('drawn'),
   ]);
   Object.assign(parts, ...bundles);
 }
@@ -417,7 +420,9 @@ async function serverRoom(
       : !requested.room && invited
         ? { room: invited }
         : requested;
-  const search = options.match ? matchSearch(roomOptions, options.party, progress, options.seats) : null;
+  const matches = options.match ? await importBundle('matches') : null;
+  const session = { Refused, request, sessionFind, sessionTicket };
+  const search = matches && matches.matchSearch(session, roomOptions, options.party, progress, options.seats);
   return retry(progress, () => findRoom({ ...wanted, spectate: options.spectate }, search), !!options.onStatus);
 }
 

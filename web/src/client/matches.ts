@@ -1,6 +1,6 @@
-import { startError } from '../interop/away';
+// Matchmaking. This is a bundle of its own, so it gets the page's session as an argument.
 import { toBase64, toBase64Url } from '../interop/bytes';
-import { Refused, request, sessionFind, sessionTicket } from '../interop/session';
+import type * as session from '../interop/session';
 import { RefusalCode } from '../wire/egregore_generated';
 import type { Progress } from './progress';
 
@@ -8,6 +8,8 @@ import type { Progress } from './progress';
 const POLL_MS_MAX = 30_000;
 
 const SEARCHING = 'Looking for a match…';
+
+type Session = Pick<typeof session, 'Refused' | 'request' | 'sessionFind' | 'sessionTicket'>;
 
 /** Friends who search together. */
 export interface Party {
@@ -20,6 +22,7 @@ export interface Party {
  * is unreachable, another call continues the same search.
  */
 export function matchSearch(
+  { Refused, request, sessionFind, sessionTicket }: Session,
   options: Uint8Array,
   party: Party | undefined,
   progress: Progress,
@@ -49,8 +52,7 @@ export function matchSearch(
       } catch (error) {
         signal.throwIfAborted();
         // A server that has just taken over does not know the tickets of its predecessor.
-        if (wasRefused || !(error instanceof Refused && error.code === RefusalCode.Unauthenticated))
-          throw startError(error);
+        if (wasRefused || !(error instanceof Refused && error.code === RefusalCode.Unauthenticated)) throw error;
         wasRefused = true;
       }
     }

@@ -4,8 +4,8 @@ import type { Transmit } from '../interop/carry';
 import type { Connection } from './connection';
 import type { Cores } from './cores';
 import type { GameDescription } from './description';
+import type { DrawnTable } from './drawn';
 import type { Player } from './players';
-import type { Smoother } from './smooth';
 import type { Table } from './table';
 
 /** The members of `World` that the monitor uses. */
@@ -26,7 +26,7 @@ export interface NetworkSource {
   connection: Connection;
   cores: Cores;
   /** By the index of their table. */
-  smoothers: readonly (Smoother | undefined)[];
+  drawn: readonly (DrawnTable | undefined)[];
   setTransmit(transmit: Transmit): void;
 }
 

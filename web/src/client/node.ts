@@ -5,6 +5,7 @@ import { createKeys, exportKey, signWith } from '../interop/crypto';
 import { EgregoreError } from '../interop/errors';
 import { post, request, sessionAddress, sessionTicketFor, type RoomInfo } from '../interop/session';
 import type { Login } from './connection';
+import { DrawnTable } from './drawn';
 import { Leaderboard } from './leaderboard';
 import { describe } from './login';
 import type { Program } from './loop';
@@ -54,6 +55,7 @@ async function enter(server: string, options: ConnectOptions, progress: Progress
       login,
       Leaderboard,
       SharedState,
+      DrawnTable,
       run: (program) => run(program, options.frameMs ?? FRAME_MS),
       onStatus,
       progress,

@@ -13,10 +13,29 @@ export interface EventTiming {
   isInterpolated: boolean;
 }
 
+/** The server times at which a frame draws the world; see `DrawnTimes` in C#. */
+export interface DrawnTimes {
+  /** For smoothed fields. */
+  smoothTimeMs: number;
+  /** For other players; infinite unless they are drawn in the past. */
+  playersTimeMs: number;
+  /** The interpolation delay. A rollback room interpolates over one tick. */
+  delayMs: number;
+}
+
+/** After the server's clock was set back, a change must not wait for the old time to come again. */
+const WAIT_MS_MAX = 2_000;
+
 export const AT_ONCE: Timing = { kind: ChangeKind.Immediate, atMs: 0 };
 
 /** Whether a change waits for the drawn time. */
 export const waits = ({ kind }: Timing) => kind === ChangeKind.Delayed || kind === ChangeKind.Teleported;
+
+/** Whether a change of that server time is due. */
+export function haveReached(times: DrawnTimes, atMs: number, isInterpolated: boolean): boolean {
+  const waitMs = atMs - (isInterpolated ? times.smoothTimeMs : times.playersTimeMs);
+  return waitMs <= 0 || waitMs > times.delayMs + WAIT_MS_MAX;
+}
 
 /** Reads the sequence number of an event's envelope, as `EventTiming.Unpack` does in C#. */
 export function eventTiming(sequence: number, serverMs: number): EventTiming | undefined {

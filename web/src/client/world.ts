@@ -16,6 +16,7 @@ import { Connection, type Login } from './connection';
 import type { Core, CoreHost, Frame, Identity, LinkMetrics } from './core';
 import { Cores } from './cores';
 import { camelCase, type GameDescription } from './description';
+import type { DrawnTable } from './drawn';
 import { GameEvent, type OnEvent } from './events';
 import type { HostedRoom } from './hosts';
 import type { Leaderboard } from './leaderboard';
@@ -82,6 +83,8 @@ export interface EnterOptions {
   Leaderboard?: typeof Leaderboard;
   /** Only a game with `SharedStateModule` needs this one. */
   SharedState?: typeof SharedState;
+  /** Only a game with positions or smoothed fields needs this one. */
+  DrawnTable?: typeof DrawnTable;
   /** Whether `join` resolves before the server has answered. */
   early?: boolean;
   /** Whether the player hides its IP address from other players. */
@@ -195,7 +198,7 @@ export class World {
         }),
     );
     storeOnDegraded((reason) => this.#notice(reason));
-    const { tables, smoothers } = (this.#timeline = new Timeline(game));
+    const { tables, drawn } = (this.#timeline = new Timeline(game, options.DrawnTable));
     this.#events = game.events.map(({ fields }) => new GameEvent(fields));
     this.events = Object.fromEntries(game.events.map(({ name }, i) => [camelCase(`on_${name}`), this.#events[i]!.on]));
     this.tables = Object.fromEntries(game.tables.map((table, i) => [camelCase(table.name), tables[i]!]));
@@ -219,7 +222,7 @@ export class World {
     this.#inSight = new Players(game.motion, self, name, isSpectator);
     const connection = (this.#connection = new Connection(identity, options.login, () => this.#cores.current));
     this.#cores = new Cores(identity, this.#coreHost(), connection.socket, options.runtime);
-    this.#network = { world: this, game, connection, cores: this.#cores, smoothers, setTransmit };
+    this.#network = { world: this, game, connection, cores: this.#cores, drawn, setTransmit };
     // `join` resolves before the next frame, so that the page can draw in it.
     connection.onAnnouncement = (text) =>
       this.#listeners.notice.size > 0 ? this.#notice(text) : showBanner(text, ANNOUNCEMENT_MS);
@@ -593,7 +596,7 @@ export class World {
         this.#changes.push(() => this.#timeline.change(table, row, isThere, timing)),
       settle: (...result) => later(() => this.#settle(...result)),
       event: (event, body, timing, outcome) =>
-        this.#timeline.addEvent(() => this.#events[event]?.raise(body, outcome), timing),
+        this.#timeline.addEvent(() => this.#events[event]?.raise(body, outcome), timing, !!outcome),
       said: (id, text) => later(() => this.#tell('say', { id, name: this.nameOf(id), text })),
       module: (module, kind, body) => later(() => this.#modules[module]?.[kind].raise(body)),
       notice: (text) => later(() => this.#notice(text)),

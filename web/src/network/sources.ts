@@ -46,7 +46,7 @@ export function* readLayouts({ cores: { runtime, thin }, game }: NetworkSource):
 }
 
 /** See `NetworkMonitor.ghosts`. */
-export function readGhosts({ world, game, cores, smoothers }: NetworkSource, isRollback: boolean): Ghost[] {
+export function readGhosts({ world, game, cores, drawn: drawnTables }: NetworkSource, isRollback: boolean): Ghost[] {
   const records = cores.runtime ? readRecords(cores.runtime.tab.ghosts(ROWS_MAX)) : [];
   const onServer = new Map<unknown, Point>();
   for (const { type, body } of records) {
@@ -70,7 +70,7 @@ export function readGhosts({ world, game, cores, smoothers }: NetworkSource, isR
   game.tables.forEach(({ name, key, fields, smooth }, index) => {
     if (smooth.length === 0) return;
     const [table, keyName, paths] = [camelCase(name), camelCase(key), smooth.map(camelCase)];
-    const [rows, smoother] = [world.tables[table]!, smoothers[index]!];
+    const [rows, smoother] = [world.tables[table]!, drawnTables[index]!.smoother!];
     const add = (row: Row | undefined, newest: unknown[] | undefined) => {
       const drawn = row && pointOf(paths, smoother.valuesOf(row));
       if (drawn)

@@ -1,5 +1,6 @@
 import type { CoreHost, Identity } from '../client/core';
 import { camelCase } from '../client/description';
+import { DrawnTable } from '../client/drawn';
 import { GameEvent, type OnEvent } from '../client/events';
 import { Players, type Player } from '../client/players';
 import { logError, type Table } from '../client/table';
@@ -48,7 +49,7 @@ export class Replay {
   constructor(tab: TabExports, identity: Identity, host: CoreHost, bytes: Uint8Array<ArrayBuffer>) {
     const { tables, events, motion } = identity.game;
     [this.#tab, this.file, this.#players] = [tab, new Blob([bytes]), new Players(motion, '', '')];
-    const timeline = (this.#timeline = new Timeline(identity.game));
+    const timeline = (this.#timeline = new Timeline(identity.game, DrawnTable));
     const gameEvents = events.map(({ fields }) => new GameEvent(fields));
     this.tables = Object.fromEntries(tables.map(({ name }, i) => [camelCase(name), timeline.tables[i]!]));
     this.events = Object.fromEntries(events.map(({ name }, i) => [camelCase(`on_${name}`), gameEvents[i]!.on]));

@@ -40,7 +40,7 @@ export function writeTakeover(thin: ThinCore, identity: Identity): [session: Uin
     offsetMs: BigInt(Math.round(clock.offsetMs)),
     rttMs: Math.round(clock.leastRttMs),
     calls: calls.map((call) => ({ ...call, size: 0 })),
-    delayMs: Math.round(thin.delay.shownMs),
+    delayMs: Math.round(thin.clock.delayMs),
     lastRequest: thin.calls.lastRequest,
     lastSent: calls.findLast(({ wasSent }) => wasSent)?.request,
     state: own.state,

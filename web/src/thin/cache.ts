@@ -131,10 +131,9 @@ class CachedTable {
 
   /** Reports the last version of a deleted row. If the page never had the row, it comes and goes. */
   end(last: DataView, held: DataView | undefined, atMs: number): void {
-    const timing = { kind: ChangeKind.Delayed, atMs };
     if (held && isSame(held, last)) return;
-    this.report(last, true, held ? timing : { ...timing, atMs: atMs - BRIEF_MS });
-    if (!held) this.report(last, false, timing);
+    this.report(last, true, { kind: ChangeKind.Delayed, atMs: held ? atMs : atMs - BRIEF_MS });
+    if (!held) this.report(last, false, { kind: ChangeKind.Delayed, atMs });
   }
 
   /** Reports the net changes in ascending order of keys, as in C#. */

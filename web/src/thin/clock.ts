@@ -19,6 +19,8 @@ export class ServerClock {
   rttMs: number | null = null;
   /** The round trip from which the offset was computed. */
   leastRttMs = 0;
+  /** The interpolation delay of the last frame. */
+  delayMs = 0;
   #shown = { offsetMs: 0, oneWayMs: 0, atMs: 0 };
   #sentMs = 0;
   #sentDelayMs = 0;
@@ -50,7 +52,8 @@ export class ServerClock {
   }
 
   /** A ping, if one is due. */
-  ping(nowMs: number, delayMs: number): Uint8Array | null {
+  ping(nowMs: number): Uint8Array | null {
+    const { delayMs } = this;
     // Lag compensation needs to hear of a new interpolation delay.
     const isUrgent = this.#pings < BURST_PINGS || Math.abs(delayMs - this.#sentDelayMs) > DELAY_TOLERANCE_MS;
     if (nowMs - this.#sentMs < (isUrgent ? BURST_MS : PING_MS)) return null;
@@ -82,18 +85,20 @@ export class ServerClock {
         : clamp(this.offsetMs, most - rttMs, most);
   }
 
-  /** The server's time and the one-way delay for a frame. They follow the estimates slowly, so that nothing jumps. */
-  advance(nowMs: number): [timeMs: number, oneWayMs: number] {
+  /** The server's time and the delays for a frame. They follow the estimates slowly, so that nothing jumps. */
+  advance(nowMs: number, wantedDelayMs: number): [timeMs: number, oneWayMs: number, delayMs: number] {
     const shown = this.#shown;
     // After a machine's sleep, the server's answer is still on its way.
     const passedMs = Math.min(nowMs - shown.atMs, 1000);
     if (this.#silenceMs !== null) this.#silenceMs += passedMs;
+    const slew = (value: number, target: number) => clamp(target, value - passedMs / 10, value + passedMs / 10);
     const approach = (value: number, target: number) =>
-      Math.abs(target - value) > ERROR_MS_MAX ? target : clamp(target, value - passedMs / 10, value + passedMs / 10);
+      Math.abs(target - value) > ERROR_MS_MAX ? target : slew(value, target);
     shown.atMs = nowMs;
     shown.offsetMs = approach(shown.offsetMs, this.offsetMs);
     shown.oneWayMs = approach(shown.oneWayMs, this.leastRttMs / 2);
-    return [nowMs + shown.offsetMs, shown.oneWayMs];
+    this.delayMs = slew(this.delayMs || wantedDelayMs, wantedDelayMs);
+    return [nowMs + shown.offsetMs, shown.oneWayMs, this.delayMs];
   }
 }
 

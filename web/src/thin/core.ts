@@ -33,7 +33,6 @@ export class ThinCore implements Core {
   readonly visible: VisiblePlayers;
   readonly inputs: Inputs;
   readonly clock = new ServerClock();
-  readonly delay: InterpolationDelay;
   /** The welcome of this connection; null unless the session is live. */
   welcome: (wire.Read<typeof wire.Welcome> & { bytes: Uint8Array }) | null = null;
   /** The newest renewal of the welcome's TURN login, as an envelope. */
@@ -45,6 +44,7 @@ export class ThinCore implements Core {
   hasDropped = false;
   readonly #identity: Identity;
   readonly #host: CoreHost;
+  readonly #delay: InterpolationDelay;
   readonly #chatRate = new Bucket(2, 4);
   readonly #cameraRate = new Bucket(4, 1);
   #session = 0n;
@@ -53,9 +53,9 @@ export class ThinCore implements Core {
 
   constructor(identity: Identity, host: CoreHost) {
     [this.#identity, this.#host] = [identity, host];
-    this.delay = new InterpolationDelay(identity.game.smoothDelayMs);
+    this.#delay = new InterpolationDelay(identity.game.smoothDelayMs);
     this.cache = new RowCache(identity.game, host, (table, atMs) =>
-      this.delay.add(table, atMs, host.now() + this.clock.offsetMs - this.clock.leastRttMs / 2 - atMs),
+      this.#delay.add(table, atMs, host.now() + this.clock.offsetMs - this.clock.leastRttMs / 2 - atMs),
     );
     this.calls = new Calls(identity.game, host);
     this.visible = new VisiblePlayers(identity);
@@ -116,11 +116,10 @@ export class ThinCore implements Core {
 
   step(nowMs: number, input: Uint8Array): Frame {
     const { clock, visible } = this;
-    const [timeMs, oneWayMs] = clock.advance(nowMs);
+    const [timeMs, oneWayMs, delayMs] = clock.advance(nowMs, this.#delay.wantedMs);
     if (visible.own) this.inputs.advance(nowMs + clock.offsetMs + clock.leadMs, input);
     this.#flush();
     const { still, playersAreRows } = this.#identity.game;
-    const delayMs = this.delay.advance(nowMs);
     return {
       timeMs,
       smoothTimeMs: timeMs - oneWayMs - delayMs,
@@ -235,7 +234,7 @@ export class ThinCore implements Core {
   }
 
   #ping(nowMs: number): void {
-    const ping = this.clock.ping(nowMs, this.delay.shownMs);
+    const ping = this.clock.ping(nowMs);
     if (!ping) return;
     this.#send(Kind.Ping, ping);
     if (!this.hasDropped) return;

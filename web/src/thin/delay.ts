@@ -8,21 +8,19 @@ const PERIOD_MS_MAX = 1_000;
 const REGULAR_UPDATES_MIN = 3;
 const PERIOD_ERROR_MS_MAX = 50;
 const SLOW_MARGIN_MS = 100;
-const SLEW_RATE = 0.1;
 
 /** Finds the shortest delay at which smoothed fields seldom run out of updates, as InterpolationDelay.cs does. */
 export class InterpolationDelay {
-  shownMs: number;
-  #wantedMs: number;
+  /** The delay to aim for. */
+  wantedMs: number;
   readonly #isFixed: boolean;
   /** For each table: its last update, the time since the one before, and how many such gaps were alike. */
   readonly #updates = new Map<number, { atMs: number; gapMs: number; regular: number }>();
   #newestMs = 0;
-  #frameMs = 0;
 
   /** `fixedMs` is 0 if the delay adapts. */
   constructor(fixedMs: number) {
-    this.shownMs = this.#wantedMs = fixedMs || DELAY_MS_MAX;
+    this.wantedMs = fixedMs || DELAY_MS_MAX;
     this.#isFixed = fixedMs > 0;
   }
 
@@ -38,15 +36,8 @@ export class InterpolationDelay {
     const mostMs = isSlow ? gapMs + SLOW_MARGIN_MS : DELAY_MS_MAX;
     // After a longer gap, the table has rested.
     if (gapMs < 0 || gapMs > mostMs) return;
-    const sunkMs = this.#wantedMs - SINK_RATE * clamp(atMs - this.#newestMs, 0, gapMs);
-    this.#wantedMs = Math.max(sunkMs, clamp(gapMs + lateMs + MARGIN_MS, MARGIN_MS, mostMs));
+    const sunkMs = this.wantedMs - SINK_RATE * clamp(atMs - this.#newestMs, 0, gapMs);
+    this.wantedMs = Math.max(sunkMs, clamp(gapMs + lateMs + MARGIN_MS, MARGIN_MS, mostMs));
     this.#newestMs = atMs;
-  }
-
-  /** The delay for a frame. It changes slowly, so that nothing jumps. */
-  advance(nowMs: number): number {
-    const stepMs = SLEW_RATE * (nowMs - this.#frameMs);
-    this.#frameMs = nowMs;
-    return (this.shownMs = clamp(this.#wantedMs, this.shownMs - stepMs, this.shownMs + stepMs));
   }
 }

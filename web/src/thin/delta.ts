@@ -176,7 +176,7 @@ export class Section {
     const ended = new Set<number>();
     for (let name; (name = reader.varint());) {
       const held = this.rows.get(name - BRIEF_ROW - 1);
-      if (name !== BRIEF_ROW && (!held || ended.has(name))) throw new RangeError('A delta ends a row twice.');
+      if (name !== BRIEF_ROW && (!held || ended.has(name))) throw new RangeError('A delta is too large.');
       ended.add(name);
       const last = held ? { ...held, values: [...held.values], view: undefined } : this.#newRow(reader);
       readRow(reader, last);
