@@ -72,7 +72,9 @@ public static class BotSeats
     /// In <c>OnLeave</c>: turns the leaver's seat into a bot, with the same id and position. If the player joins again,
     /// it gets the seat back, and <c>OnJoin</c> finds its rows. A lock keeps it out only if it was kicked.
     /// </summary>
-    /// <returns>False if the seat ends: it is a bot's that is being removed, or the world has 64 bots.</returns>
+    /// <returns>
+    /// False if the seat ends: it is an NPC's, or a bot's that is being removed, or the world has 64 bots.
+    /// </returns>
     /// <example><code>if (!ctx.KeepAsBot()) Heroes.Delete(ctx.Sender);</code></example>
     public static bool KeepAsBot(this ReducerContext ctx)
     {
@@ -81,7 +83,9 @@ public static class BotSeats
             return !row.IsLeaving;
         if (ctx.Running?.Name != EngineNames.Disconnect || GameSystem.IsSpectator(ctx.Sender))
             throw new InvalidOperationException("Call ctx.KeepAsBot only in OnLeave. Elsewhere, use ctx.AddBot.");
-        if (ctx.Bots().Length >= CountMax)
+        // An NPC's module owns its body, and brings it back if its departure is undone.
+        var isNpc = ctx.Db.Definition.Modules.OfType<Module>().Any(module => module.Controls(ctx, ctx.Sender));
+        if (isNpc || ctx.Bots().Length >= CountMax)
             return false;
         Rows(ctx.Db).Put(NewRow(ctx, ctx.Sender, GameSystem.NameOf(ctx.Sender)) with { IsHeld = true });
         return true;

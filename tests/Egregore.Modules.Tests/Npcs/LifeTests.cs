@@ -41,6 +41,21 @@ public sealed class LifeTests
     }
 
     [Fact]
+    public void No_bot_keeps_its_seat_when_it_is_despawned()
+    {
+        var world = new TestWorld<Fair>();
+        var ada = world.Join("Ada");
+        ada.Call(Fair.Calls.Hire());
+        world.Advance(0.5);
+        var mira = Assert.Single(world.Rows<Npc>()).Id;
+
+        ada.Call(Fair.Calls.Fire(mira));
+        world.Advance(0.5);
+        Assert.False(world.BotPlays(mira));
+        Assert.Null(world.PositionOf(mira));
+    }
+
+    [Fact]
     public void When_it_stops_far_away_it_is_not_drawn_beyond_that_point()
     {
         var world = ForgeWorlds.Doing(npc =>
@@ -196,5 +211,29 @@ public sealed class LifeTests
         var twice = Assert.Throws<ArgumentException>(() => new NpcsModule(new Smith(), new Smith()));
         Assert.StartsWith("Two kinds of NPC are named smith", twice.Message, StringComparison.Ordinal);
         Assert.Throws<ArgumentOutOfRangeException>(nameof(NpcKind.ThinkMs), () => new Smith { ThinkMs = 0 });
+    }
+}
+
+/// <summary>A game with NPCs, in which bots keep the seats of leavers.</summary>
+public sealed partial class Fair : Game
+{
+    public override IReadOnlyList<Module> Modules => [new NpcsModule(new Juggler())];
+
+    protected override IMotion Motion => new TopDown();
+
+    protected override void OnLeave(ReducerContext ctx) => ctx.KeepAsBot();
+
+    [Bot]
+    private static TopDownInput Think(ReducerContext ctx, PeerId seat) => default;
+
+    [Reducer]
+    private static void Hire(ReducerContext ctx) => ctx.Spawn<Juggler>("Mira", default);
+
+    [Reducer]
+    private static void Fire(ReducerContext ctx, PeerId npc) => ctx.Despawn(npc);
+
+    private sealed class Juggler : NpcKind
+    {
+        public Juggler() => Goal("juggle", npc => npc.Wait(1));
     }
 }
