@@ -81,6 +81,7 @@ internal sealed class FastLane(IRowChannel channel)
 
     // The records of the datagrams in flight, in their order.
     private readonly List<Record> _records = [];
+    private readonly List<(View View, Baseline Baseline)> _starts = [];
     private int _unsentRecords;
     private uint _mark;
     private long _sentMs;
@@ -114,6 +115,9 @@ internal sealed class FastLane(IRowChannel channel)
         NextDelta = Math.Max(NextDelta, 1);
         AckedDelta = Math.Clamp(delta, AckedDelta, NextDelta - 1);
         Retire(lostBeforeMs: Acknowledge(datagrams) - ReorderingMs, nowMs);
+        foreach (var (view, baseline) in _starts)
+            view.RepeatIfUnacked(baseline);
+        _starts.Clear();
         if (IsWaiting && nowMs - _inFlight[0].SentMs > SilenceMsMax && channel.IsOpen)
             channel.GiveUp();
         IsOpen = channel.IsOpen && AckedDelta > 0;
@@ -122,6 +126,12 @@ internal sealed class FastLane(IRowChannel channel)
         else if (nowMs - _sentMs >= ProbeMs)
             Send([0, 0], nowMs);
     }
+
+    /// <summary>
+    /// Sends a row that starts to move again in the next flush. Dead reckoning needs no further record, so after a loss
+    /// the row would stand still for a round trip.
+    /// </summary>
+    public void RepeatStart(View view, Baseline baseline) => _starts.Add((view, baseline));
 
     /// <summary>Notes that the next datagram has a view's clock.</summary>
     public void AddClock(View view)

@@ -251,6 +251,8 @@ internal sealed class View(Viewer viewer, Feed feed)
             baseline ??= Baselines[member.Handle] = new Baseline(member, had ?? member.Entry.Version);
             if (!candidate.IsForDatagram)
                 baseline.Restart(lane);
+            else if (member.Entry.Version.IsMoving && !had!.IsMoving)
+                lane.RepeatStart(this, baseline);
         }
 
         Chosen.Add((member.Handle, record, baseline));

@@ -148,6 +148,29 @@ public sealed class TimelineTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_row_does_not_stall_if_the_datagram_that_sets_it_in_motion_is_lost()
+    {
+        const int LatencyMs = 100;
+        const int FlushMs = 50;
+        var world = new TestWorld<Belt>(options: new() { Network = new() { LatencyMs = LatencyMs } });
+        var ada = Join(world, count: 1)[0];
+        var line = ada.Network;
+        for (var lostFlush = 0; lostFlush < 4; lostFlush++)
+        {
+            world.Call(Belt.Calls.Load(id: lostFlush));
+            world.Advance(seconds: lostFlush * FlushMs / 1_000.0);
+            ada.Network = line with { Datagrams = false };
+            world.Advance(seconds: FlushMs / 1_000.0);
+            ada.Network = line;
+            world.Advance(seconds: (LatencyMs + (3 * FlushMs)) / 1_000.0);
+
+            var stepsBehind = world.Rows<Belt.Crate>()[lostFlush].X - ada.Sees<Belt.Crate>(lostFlush)!.X;
+            Assert.InRange(stepsBehind, 0, (LatencyMs / FlushMs) + 1);
+            world.Advance(seconds: 1);
+        }
+    }
+
+    [Fact]
     public void A_recording_finds_jumps_freezes_and_gaps()
     {
         var recording = new TestRecording<double>(_ => 0);
@@ -203,4 +226,23 @@ public sealed partial class Snail : Game
 
     [Reducer(EveryMs = 250)]
     private static void Creep(ReducerContext ctx) => Shells.Put(new Shell(0, (Shells.Find(0)?.X ?? 0) + 1));
+}
+
+/// <summary>Rows that move evenly, so that dead reckoning needs one record for each.</summary>
+public sealed partial class Belt : Game
+{
+    [Table(Durable = false, Fast = true)]
+    public partial record Crate([Key] int Id, [Smooth, Precision(0.25)] float X);
+
+    protected override IMotion Motion => new TopDown();
+
+    [Reducer]
+    private static void Load(ReducerContext ctx, int id) => Crates.Put(new Crate(id, 0));
+
+    [Reducer(EveryMs = 50)]
+    private static void Roll(ReducerContext ctx)
+    {
+        foreach (var crate in Crates.Rows)
+            Crates.Put(crate with { X = crate.X + 1 });
+    }
 }
