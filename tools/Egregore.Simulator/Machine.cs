@@ -52,6 +52,9 @@ internal sealed class Machine
     /// <summary>How often the server or one of its worlds has started anew, which refills rate limits.</summary>
     public int Starts { get; private set; }
 
+    /// <summary>When the last of these starts happened.</summary>
+    public long StartedMs { get; private set; }
+
     /// <summary>The percentage of writes that fail.</summary>
     public int FailingWritesPercent { get; set; }
 
@@ -146,13 +149,19 @@ internal sealed class Machine
             : options;
     }
 
+    private void CountStart()
+    {
+        Starts++;
+        StartedMs = World.NowMs;
+    }
+
     private void OnStarted()
     {
         // Virtual connections take no slots, and an address that holds all slots has no limits.
         Server.Services.Slots.Take(World.NextAddress());
         SetCommitTime(_commitMs);
         SetSharedCommitTime(_sharedCommitMs);
-        Starts++;
+        CountStart();
     }
 
     private void Write(string journal, Action write)
@@ -206,7 +215,7 @@ internal sealed class Machine
         if (exception is JournalStoreException or PlantedFault)
         {
             _log.Count(exception is PlantedFault ? "worlds stopped by a message" : "worlds stopped by their storage");
-            Starts++;
+            CountStart();
         }
         else
         {

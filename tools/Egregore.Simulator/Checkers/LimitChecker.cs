@@ -29,7 +29,9 @@ internal sealed class LimitChecker(Machine machine, RunLog log)
 
     private Egregore.Server.AuthorityOptions Options => machine.World.Options.Server;
 
-    public void OnWelcome(Device device) => _welcomedInStart[device] = machine.Starts;
+    /// <summary>A welcome that was on its way during a restart belongs to the start before.</summary>
+    public void OnWelcome(Device device, long sentMs) =>
+        _welcomedInStart[device] = sentMs > machine.StartedMs ? machine.Starts : machine.Starts - 1;
 
     /// <summary>The server has passed on a player's message.</summary>
     public void OnForwarded(Device receiver, in EnvelopeView envelope)

@@ -20,8 +20,8 @@ internal sealed record Wiretap(SecretChecker Secrets, LimitChecker Limits, RunLo
         Log.Hear(mayBeSigned ? [(byte)envelope.Header.Kind] : message);
         if (envelope.HasSender)
             Limits.OnForwarded(device, envelope);
-        else if (envelope.Header.Kind == Kind.Welcome)
-            Limits.OnWelcome(device);
+        else if (envelope.Header.Kind == Kind.Welcome && WelcomeView.TryRead(envelope.Payload, out var one) == default)
+            Limits.OnWelcome(device, sentMs: (long)one.Time);
         else if (envelope.Header.Kind == Kind.Neighbours)
             CheckNeighbours(device, envelope.Payload);
     }
