@@ -16,6 +16,9 @@ public sealed partial class Amoeba : Game
     [Table(Private = true, Durable = false)]
     public partial record Screen([Key] PeerId Player, float Aspect);
 
+    /// <summary>The page draws rows, so it needs to hear of other players only to link to the nearest.</summary>
+    public override int SightRange => 16;
+
     protected override IMotion Motion => new Controls<Pad> { TickRateHz = TicksPerSecond };
 
     protected override IReadOnlyList<GameSystem> Systems => [new Bodies(), new Feeding(), new Ranks(), new Bots()];

@@ -34,7 +34,7 @@ internal sealed class BenchCommand : Command
             "Measure only one part. play: football, skirmish, scramble, rts, rooms, chromium or resimulate; cluster: "
             + "accounts, commits or worlds; world: rpg, thin, rts, mesh or crowd; hosts: match, bill or download; "
             + "lines: football, outcome, skirmish or scramble; phone: football, skirmish or scramble; "
-            + "frames: swarm, samples or amoeba",
+            + "frames: swarm, samples, amoeba or sight",
     };
     private readonly Option<string?> _ratings = new("--ratings")
     {

@@ -1,27 +1,49 @@
-using System.Numerics;
 using Egregore.Testing;
 using Egregore.Tools.Bench.Net;
 
 namespace Egregore.Tools.Bench.Drawing;
 
-/// <summary>The sample Amoeba with a crowd on rough lines. Its players graze, and split whenever they can.</summary>
-internal sealed class AmoebaCrowd(int count, int seconds)
+/// <summary>The sample Amoeba with a crowd. Its players graze, and split whenever they can.</summary>
+internal sealed class AmoebaCrowd
 {
     private const int WarmUpSeconds = 10;
     private const int Viewers = 4;
     private const int DecisionsPerSecond = 5;
-    private const float Aspect = 16 / 9f;
+    private const int FramesPerSecond = 60;
+    private const int RoundTripMs = 80;
 
-    // The players are strangers, who have not agreed to link.
-    private readonly TestWorld<Amoeba> _world = new(seed: 1, new() { Lines = TestLines.Rough, IsPublic = true });
-    private readonly List<double> _heldShares = [];
-    private TestPlayer[] _players = [];
+    private readonly TestWorld<Amoeba> _world;
+    private readonly TestPlayer[] _players;
+    private readonly CancellationToken _cancellation;
+    private int _turn;
 
-    public IEnumerable<Measure> Play(CancellationToken cancellation)
+    private AmoebaCrowd(int count, TestWorldOptions options, CancellationToken cancellation)
     {
+        // The players are strangers, who have not agreed to link.
+        _world = new(seed: 1, options with { IsPublic = true });
+        _cancellation = cancellation;
         _players = [.. Enumerable.Range(0, count).Select(i => _world.Add($"P{i}", "", null, _world.Random.NextKey()))];
-        Array.ForEach(_players, player => player.WaitUntilJoined().BeginCall(Amoeba.Calls.Resize(Aspect)));
-        Play(WarmUpSeconds, cancellation);
+        foreach (var player in _players)
+            player.WaitUntilJoined().BeginCall(Amoeba.Calls.Resize(AmoebaScreen.Aspect));
+        Play(WarmUpSeconds * DecisionsPerSecond * count);
+    }
+
+    /// <summary>What the crowd costs the server, and what its frames draw, on rough lines.</summary>
+    public static IEnumerable<Measure> MeasureCost(int count, int seconds, CancellationToken cancellation) =>
+        new AmoebaCrowd(count, new() { Lines = TestLines.Rough }, cancellation).MeasureCost(seconds);
+
+    /// <summary>Whether the players hold what their screens show, and little more, on lines without loss.</summary>
+    public static IEnumerable<Measure> MeasureSight(int seconds, CancellationToken cancellation)
+    {
+        // Each frame is then one player's turn.
+        const int Count = FramesPerSecond / DecisionsPerSecond;
+        var options = new TestWorldOptions { Network = new() { LatencyMs = RoundTripMs / 2 } };
+        return new AmoebaCrowd(Count, options, cancellation).MeasureSight(seconds);
+    }
+
+    private IEnumerable<Measure> MeasureCost(int seconds)
+    {
+        var count = _players.Length;
         var blobs = Array.ConvertAll(_players[..Viewers], player => player.Record<Bodies.Blob, int>());
         var bytes = -_players.Sum(player => player.Traffic.FromServerBytes);
         var corrections = -_players.Sum(player => player.Corrections);
@@ -32,8 +54,7 @@ internal sealed class AmoebaCrowd(int count, int seconds)
             iteration();
             cpuNs += Libc.ThreadCpuNs();
         };
-        _heldShares.Clear();
-        Play(seconds, cancellation);
+        Play(seconds * DecisionsPerSecond * count);
         bytes += _players.Sum(player => player.Traffic.FromServerBytes);
         corrections += _players.Sum(player => player.Corrections);
 
@@ -45,44 +66,56 @@ internal sealed class AmoebaCrowd(int count, int seconds)
             Measure.Alone("frames.amoeba_egress", "bytes/s", (double)bytes / count / seconds, $"IP bytes {each}"),
             Measure.Alone("frames.amoeba_cpu", "% of a core", cpuNs / 1e7 / seconds, $"without sockets; {crowd}"),
             Measure.Alone("frames.amoeba_corrections", "1/s", (double)corrections / count / seconds, each),
-            Measure.Alone(
-                "frames.amoeba_held",
-                "ratio",
-                _heldShares.Average(),
-                $"rows held, to four times those on the screen or 100; {_heldShares.Count(share => share > 1)} of "
-                    + $"{_heldShares.Count} samples are above 1"
-            ),
             .. FramesArea.Faults("amoeba", faults),
         ];
     }
 
-    private void Play(int playedSeconds, CancellationToken cancellation)
+    private IEnumerable<Measure> MeasureSight(int seconds)
     {
-        for (var turn = 0; turn < playedSeconds * DecisionsPerSecond * count; turn++)
+        var screens = Array.ConvertAll(_players, player => new AmoebaScreen(player));
+        for (var frame = 0; frame < seconds * FramesPerSecond; frame++)
         {
-            cancellation.ThrowIfCancellationRequested();
-            Decide(_players[turn % count], isLooking: turn / count % DecisionsPerSecond == 0);
+            Play(turns: 1);
+            var (blobs, pellets) = (_world.Rows<Bodies.Blob>(), _world.Rows<Feeding.Pellet>());
+            Array.ForEach(screens, screen => screen.Look(blobs, pellets, _world.NowMs));
+        }
+
+        var shares = screens.SelectMany(screen => screen.HeldShares).ToArray();
+        var excess = shares.Count(share => share > 1);
+        var missing =
+            $"the longest that a row on a screen is missing, beyond the delay; a round trip takes {RoundTripMs}";
+        var held =
+            $"the most rows held, to four times those on the screen or 100; above 1 in {excess} of "
+            + $"{shares.Length} frames, with masses up to {screens.Max(screen => screen.MassMax)}";
+        return
+        [
+            Measure.Alone("frames.amoeba_missing", "ms", screens.Max(screen => screen.MissingMsMax), missing),
+            Measure.Alone("frames.amoeba_held", "ratio", shares.Max(), held),
+        ];
+    }
+
+    /// <summary>In each turn, one player decides.</summary>
+    private void Play(int turns)
+    {
+        var count = _players.Length;
+        for (var end = _turn + turns; _turn < end; _turn++)
+        {
+            _cancellation.ThrowIfCancellationRequested();
+            Decide(_players[_turn % count], maySplit: _turn / count % DecisionsPerSecond == 0);
             _world.Advance(1.0 / DecisionsPerSecond / count);
         }
     }
 
-    private void Decide(TestPlayer player, bool isLooking)
+    private static void Decide(TestPlayer player, bool maySplit)
     {
         var db = player.ClientCore.Cache.Db;
-        var (blobs, pellets) = (db.Table<Bodies.Blob, int>(), db.Table<Feeding.Pellet, int>());
-        var own = blobs.Where(blob => blob.Owner == player.Id).ToArray();
-        if (own.MaxBy(blob => blob.Mass) is not { } largest || pellets.Nearest(largest.At) is not { } pellet)
+        var own = db.Table<Bodies.Blob, int>().Where(blob => blob.Owner == player.Id);
+        if (own.MaxBy(blob => blob.Mass) is not { } largest)
+            return;
+        if (db.Table<Feeding.Pellet, int>().Nearest(largest.At) is not { } pellet)
             return;
         player.Move(new Amoeba.Pad(FineStick.Of(pellet.At - largest.At)));
-        if (!isLooking)
-            return;
-        if (largest.Mass >= 2 * Bodies.SplitMassMin)
+        if (maySplit && largest.Mass >= 2 * Bodies.SplitMassMin)
             player.BeginCall(Bodies.Calls.Split(Aim.Of(pellet.At - largest.At)));
-        var zoom = Amoeba.ZoomFor(own.Sum(blob => blob.Mass));
-        var half = new Vector2(zoom * MathF.Sqrt(Aspect), zoom / MathF.Sqrt(Aspect));
-        var seen = blobs.Count(blob => IsOnScreen(blob.At)) + pellets.Count(one => IsOnScreen(one.At));
-        _heldShares.Add((double)(blobs.Count + pellets.Count) / Math.Max(100, 4 * seen));
-
-        bool IsOnScreen(Vector2 at) => Vector2.Max(Vector2.Abs(at - largest.At), half) == half;
     }
 }

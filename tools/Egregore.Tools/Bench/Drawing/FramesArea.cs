@@ -18,6 +18,7 @@ public sealed class FramesArea : IBenchArea
         Swarm,
         Samples,
         Amoeba,
+        Sight,
     }
 
     /// <inheritdoc/>
@@ -38,7 +39,8 @@ public sealed class FramesArea : IBenchArea
                 Part.Samples => new[] { PlayPart.Football, PlayPart.Skirmish, PlayPart.Scramble }.SelectMany(sample =>
                     WatchSample(sample, context.Scaled(24))
                 ),
-                _ => new AmoebaCrowd(context.Scaled(200), context.Scaled(24)).Play(cancellation),
+                Part.Amoeba => AmoebaCrowd.MeasureCost(context.Scaled(200), context.Scaled(24), cancellation),
+                _ => AmoebaCrowd.MeasureSight(context.Scaled(180), cancellation),
             };
     }
 
