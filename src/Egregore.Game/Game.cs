@@ -235,7 +235,7 @@ public abstract partial class Game : GameSystem
         });
         world.Motion(_motion ??= Motion);
         world.IsStill = _motion is Still;
-        world.UsesMesh = !world.IsStill || AreModulesDeferred || ActiveModules.Any(module => module.NeedsMesh);
+        world.HasMeshModules = AreModulesDeferred || ActiveModules.Any(module => module.NeedsMesh);
         _motion.Complete(world, AreModulesDeferred ? null : ActiveModules);
         world.CompleteExtensions(AreModulesDeferred ? null : ActiveModules);
     }

@@ -64,7 +64,7 @@ public sealed class WorldBuilder
 
     internal BotRule? BotRule { get; private set; }
 
-    internal bool UsesMesh { get; set; } = true;
+    internal bool HasMeshModules { get; set; } = true;
 
     internal bool SharesPlayers =>
         HasLeaderboards || _tables.Exists(table => table is { IsShared: true, HasPlayers: true });
@@ -372,7 +372,7 @@ public sealed class WorldBuilder
             ZoneCells = _zoneCells,
             IsRollback = IsRollback,
             IsStill = IsStill || _motion is null,
-            UsesMesh = UsesMesh,
+            HasMeshModules = HasMeshModules,
             SmoothDelayMs = SmoothDelayMs,
             HidesPositions = HidesPositions,
             TeamOf = TeamOf,

@@ -103,7 +103,10 @@ public sealed class WorldDefinition
     /// Whether players may link to each other: the game has a motion, or a module that needs the mesh. The server still
     /// forbids links in a game with fog of war, or if its options say so.
     /// </summary>
-    public bool UsesMesh { get; internal init; }
+    public bool UsesMesh => !IsStill || HasMeshModules;
+
+    /// <summary>Whether a module may send messages over the mesh, also through the server's relay.</summary>
+    public bool HasMeshModules { get; internal init; }
 
     /// <summary>The world's seed and room.</summary>
     public WorldOptions Options { get; }
@@ -203,7 +206,7 @@ public sealed class WorldDefinition
             ZoneCells = ZoneCells,
             SmoothDelayMs = SmoothDelayMs,
             IsStill = IsStill,
-            UsesMesh = UsesMesh,
+            HasMeshModules = HasMeshModules,
             HidesPositions = HidesPositions,
             TeamOf = TeamOf,
             SightOf = SightOf,

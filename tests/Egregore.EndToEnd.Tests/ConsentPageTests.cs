@@ -31,7 +31,8 @@ public sealed class ConsentPageTests(BrowserFixture browser) : IClassFixture<Bro
             await player.UntilAsync("!document.querySelector('#start')");
         }
 
-        await bob.UntilAsync($"{World}.figures().relayed === 1");
+        foreach (var player in (Player[])[ada, bob])
+            await player.UntilAsync($"{World}.hasRuntime && {World}.players.length === 2");
         Assert.Equal(0, await bob.EvaluateAsync<int>("connections"));
 
         // Bob changes his mind twice, in another tab.

@@ -27,6 +27,8 @@ public sealed partial class ConsentTests
     [InlineData("m-shared-code")]
     public void No_signal_has_the_address_of_a_player_who_has_not_agreed(string room)
     {
+        // A module keeps her in the mesh, through the server.
+        _world = Start(() => new Hall { HasModule = true });
         var ada = Join(room, agrees: false);
         // Enough for signals to travel over the mesh.
         var others = Enumerable.Range(0, 6).Select(_ => Join(room, agrees: true)).ToArray();
@@ -38,6 +40,18 @@ public sealed partial class ConsentTests
         Assert.Equal(others.Select(one => one.Id).Order(), _sent.Order());
         Assert.DoesNotContain(ada.Id, _revealed.Concat(_informed));
         Assert.True(ada.ClientCore.Stats.OffersForbidden > 0);
+    }
+
+    [Fact]
+    public void Without_a_module_the_server_relays_nothing_between_strangers_until_both_agree()
+    {
+        var (ada, bob) = (Join("", agrees: false), Join("", agrees: true));
+        _world.Advance(seconds: 10);
+        Assert.All([ada, bob], player => Assert.Equal(0, player.ClientCore.Mesh.LinkCount));
+
+        ada.LinkWithStrangers = true;
+        _world.Advance(seconds: 3);
+        Assert.True(ada.ClientCore.IsDirect(bob.Id));
     }
 
     [Theory]

@@ -171,7 +171,7 @@ public sealed class LinkTests
     }
 
     [Fact]
-    public void Hidden_addresses_without_a_turn_server_leave_only_the_relay()
+    public void Hidden_addresses_without_a_turn_server_allow_no_link()
     {
         var world = Start(() => new Lounge { Hides = true }, new() { IceServers = ["stun:stun.example"] });
         var (ada, eve) = (world.Join("Ada"), world.Join("Eve"));
@@ -186,7 +186,7 @@ public sealed class LinkTests
         Assert.False(ada.ClientCore.Meet(eve.ClientCore.MeetingCode(), world.NowMs));
         world.Advance(seconds: 10);
         Assert.Equal([SignalType.Bye], signals);
-        Assert.True(ada.ClientCore.Mesh.IsLinked(eve.Id, LinkKind.Relay));
+        Assert.False(ada.ClientCore.Mesh.IsLinked(eve.Id));
         Assert.NotNull(ada.PositionOf(eve));
 
         static byte[] Envelope(Signal signal, PeerId target)

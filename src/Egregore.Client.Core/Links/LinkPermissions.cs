@@ -47,6 +47,10 @@ internal sealed class LinkPermissions(
             || neighbours.Find(peer) is { IsInSight: true, IsBot: false }
         );
 
+    /// <summary>Without a module's messages, a link that can never become direct would carry only heartbeats.</summary>
+    public bool IsWorthLinking(PeerId peer) =>
+        context.World.HasMeshModules || (CanConnect && HasConsent && !IsRefusedBy(peer));
+
     public void OnWelcome(Welcome welcome)
     {
         _policy = welcome.Links;

@@ -143,7 +143,7 @@ internal sealed class PeerNetwork : IMeshPlatform
             Relay.Send(peer, envelope);
     }
 
-    bool IMeshPlatform.MayConnect(PeerId peer) => Permissions.Allows(peer);
+    bool IMeshPlatform.MayConnect(PeerId peer) => Permissions.Allows(peer) && Permissions.IsWorthLinking(peer);
 
     void IMeshPlatform.Connect(PeerId peer)
     {

@@ -28,8 +28,8 @@ public abstract class Module : GameSystem
     public virtual string Name => Game.Lower(GetType().Name, suffix: "Module");
 
     /// <summary>
-    /// Whether its <see cref="ClientModule"/> exchanges messages with other players. A game without motion makes no
-    /// links unless a module asks for them. Default false.
+    /// Whether its <see cref="ClientModule"/> exchanges messages with other players. Unless a module asks for them,
+    /// there are no links in a game without motion, and none through the server between strangers. Default false.
     /// </summary>
     public virtual bool NeedsMesh => false;
 

@@ -33,7 +33,7 @@ internal sealed class LinkControl(
 
     public bool HasMesh => Policy != LinkPolicy.None;
 
-    public bool HasMeshModules => settings.Game.ActiveModules.Any(module => module.NeedsMesh);
+    public bool HasMeshModules => settings.Definition.HasMeshModules;
 
     /// <summary>Whether a link could show a player's address to an uninvited player.</summary>
     public bool HasStrangers =>
