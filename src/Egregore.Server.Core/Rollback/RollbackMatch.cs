@@ -217,6 +217,9 @@ internal sealed class RollbackMatch
     {
         var safeTick = viewer.SafeTick;
         var isCovered = Recorder.Covers(safeTick);
+        // While writes fail, each tick ends the history. A keyframe for each would flood a slow line.
+        if (viewer.IsClogged || (!isCovered && viewer.IsKeyframeInFlight))
+            return;
         var needsKeyframe = !isCovered || (viewer.WantsKeyframe && nowMs - viewer.KeyframeMs >= KeyframeIntervalMs);
         var isResendDue = nowMs - viewer.SentMs >= session.RttMs + ResendMs;
         var knownTick = isResendDue ? safeTick : viewer.SentTick;
@@ -236,7 +239,7 @@ internal sealed class RollbackMatch
             {
                 WriteConfirmation(header, safeTick);
                 SendOnSocket(session, Kind.Confirmation);
-                viewer.SocketTick = Recorder.Tick;
+                viewer.OnSentOnSocket(Recorder.Tick, _message.Length);
             }
 
             viewer.SentTick = Recorder.Tick;
@@ -354,13 +357,18 @@ internal sealed class RollbackMatch
 /// <summary>What one connection to a rollback room has been sent, since its last keyframe.</summary>
 internal sealed class RollbackViewer(long keyframeTick = 0, long keyframeMs = 0)
 {
+    private const int UnackedBytesMax = 128 * 1_024;
+
+    // What the socket has taken since the client last had all of it.
+    private long _unackedBytes;
+
     public long KeyframeMs { get; } = keyframeMs;
 
     /// <summary>The newest tick that the client has acknowledged, or else the keyframe's.</summary>
     public long AckedTick { get; set; } = keyframeTick;
 
     /// <summary>The newest tick that was sent over the WebSocket, and so will arrive.</summary>
-    public long SocketTick { get; set; } = keyframeTick;
+    public long SocketTick { get; private set; } = keyframeTick;
 
     /// <summary>The newest tick that the client has, or will have.</summary>
     public long SafeTick => Math.Max(AckedTick, SocketTick);
@@ -378,4 +386,18 @@ internal sealed class RollbackViewer(long keyframeTick = 0, long keyframeMs = 0)
 
     /// <summary>The newest <see cref="InputDigest"/>.</summary>
     public byte[] Digest { get; } = new byte[InputDigest.SizeMax];
+
+    /// <summary>
+    /// Whether confirmations have to wait for the client. A line that cannot carry the patches would otherwise fall
+    /// behind without bound. If the wait is long, a keyframe skips the missed ticks.
+    /// </summary>
+    public bool IsClogged => _unackedBytes > UnackedBytesMax && AckedTick < SocketTick && !WantsKeyframe;
+
+    public bool IsKeyframeInFlight => KeyframeMs != 0 && !HasLoaded && !WantsKeyframe;
+
+    public void OnSentOnSocket(long tick, int bytes)
+    {
+        _unackedBytes = bytes + (AckedTick < SocketTick ? _unackedBytes : 0);
+        SocketTick = tick;
+    }
 }

@@ -140,6 +140,13 @@ internal sealed partial class Rink : Game
             Marks.Insert(new Mark(0, ctx.Sender, -1));
     }
 
+    [Reducer]
+    private void Repaint(ReducerContext ctx)
+    {
+        foreach (var mark in Marks.Rows)
+            Marks.Put(mark with { Value = mark.Value - 1 });
+    }
+
     [Reducer(Internal = true)]
     private void Pay(ReducerContext ctx) => Prizes.Put(new Prize(0, (Prizes.Find(0)?.Paid ?? 0) + 1));
 }

@@ -33,6 +33,29 @@ public sealed class RollbackTests
         Assert.All(players, player => Assert.InRange(player.ClientCore.Rollback!.Rollbacks, 20, int.MaxValue));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_slow_line_gets_no_backlog_of_keyframes_or_of_patches(bool isDiskFull)
+    {
+        var world = Rink.Start(() => new Rink { PrizeTicks = 2 }, new() { DownKilobitsPerSecond = 256 });
+        var ada = world.Join("Ada");
+        world.Call(Rink.Calls.Fill(count: 100));
+        world.Advance(seconds: 2);
+        (world.IsDiskFull, world.ExpectsExceptions) = (isDiskFull, true);
+        for (var tick = 0; tick < 1_200; tick++)
+        {
+            if (!isDiskFull)
+                world.Call(Rink.Calls.Repaint());
+            world.Advance(seconds: 1 / 60.0);
+        }
+
+        world.IsDiskFull = false;
+        world.Advance(seconds: 25);
+        var behindTicks = HostOf(world).Recorder.Tick - ada.ClientCore.Rollback!.Replica.ConfirmedTick;
+        Assert.InRange(behindTicks, 0, 60);
+    }
+
     [Fact]
     public void Matches_survive_loss_stalls_reloads_and_kills() => Assert.All([1, 2, 3, 4, 5], PlayMatch);
 
