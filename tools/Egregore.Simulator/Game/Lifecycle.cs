@@ -1,3 +1,5 @@
+using Egregore.Npcs;
+
 namespace Egregore.Simulator;
 
 /// <summary>Counts the hooks of each player, which must come in pairs.</summary>
@@ -17,7 +19,16 @@ internal sealed partial class Visits : GameSystem
 
     protected override void OnReturn(ReducerContext ctx) => Change(ctx, one => one with { Drops = one.Drops - 1 });
 
-    protected override void OnLoad(ReducerContext ctx, SavedRoom save) => Visitors.Clear();
+    /// <summary>Bots and NPCs stay in a saved room, and its players join anew.</summary>
+    protected override void OnLoad(ReducerContext ctx, SavedRoom save)
+    {
+        var hasNpcs = ctx.Db.Find("npcs") is not null;
+        foreach (var (player, _, _) in Visitors.Rows)
+        {
+            if (!ctx.IsBot(player) && !(hasNpcs && ctx.IsNpc(player)))
+                Visitors.Delete(player);
+        }
+    }
 
     private static void Change(ReducerContext ctx, Func<Visitor, Visitor> change) =>
         Visitors.Put(change(Visitors.Find(ctx.Sender) ?? new Visitor(ctx.Sender, 0, 0)));
