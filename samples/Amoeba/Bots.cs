@@ -9,7 +9,13 @@ public sealed partial class Bots : GameSystem
 {
     private const int ThinkEveryMs = 200;
     private const float Alertness = 10;
-    private const string Names = "Alga Bacilla Cilia Diatom Euglena Hydra Kelp Lichen Mold Nostoc Spore Volvox";
+
+    /// <summary>A heavier bot no longer looks for pellets, so that players can outgrow it.</summary>
+    private const int SatedMass = 80;
+
+    private const string Names =
+        "Alga Bacilla Cilia Diatom Euglena Fungus Germ Hydra Kelp Lichen Mold Nostoc Orbis Plankton Rotifer Spore "
+        + "Tardi Urchin Volvox Yeast";
 
     protected override void OnCreate(ReducerContext ctx)
     {
@@ -28,12 +34,18 @@ public sealed partial class Bots : GameSystem
         if (rivals.FirstOrDefault(rival => rival.Mass >= Advantage * own.Mass) is { } hunter)
             return Toward(own.At - hunter.At);
         if (rivals.FirstOrDefault(rival => own.Mass >= Advantage * rival.Mass) is not { } prey)
-            return Pellets.Nearest(own.At) is { } pellet ? Toward(pellet.At - own.At) : null;
+            return Roam(ctx, own);
         var isWorthSplitting = own.Mass / 2 >= Advantage * prey.Mass && BlobsByOwner(seat).Count == 1;
         if (isWorthSplitting)
             ctx.Call(Bodies.Calls.Split(Aim.Of(prey.At - own.At)));
         return Toward(prey.At - own.At);
     }
+
+    /// <summary>A hungry bot grazes, and a sated one swims in a wide circle.</summary>
+    private static Pad Roam(ReducerContext ctx, Blob own) =>
+        MassOf(own.Owner) < SatedMass && Pellets.Nearest(own.At) is { } pellet
+            ? Toward(pellet.At - own.At)
+            : Toward(new Aim((ushort)((own.Id * 20_000L) + (ctx.WorldTimeMs * 4))).Direction);
 
     private static Pad Toward(Vector2 way) => new(FineStick.Of(way));
 }
