@@ -134,6 +134,20 @@ public sealed class WorldDefinition
 
     internal SeatRule[] SeatRules { get; init; } = [];
 
+    /// <summary>Whether seats touch a table's rows where their players have drawn them.</summary>
+    internal bool RewindsTouchesOf(TableDefinition table)
+    {
+        if (IsRollback || Motion is not { RewindMs: > 0 } || table.SmoothFields.Count == 0)
+            return false;
+        foreach (var rule in SeatRules)
+        {
+            if (rule is TouchRule touch && touch.Other == table)
+                return true;
+        }
+
+        return false;
+    }
+
     /// <summary>Null in a game without areas.</summary>
     internal AreaTriggers? Triggers { get; init; }
 

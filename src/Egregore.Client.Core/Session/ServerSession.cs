@@ -307,6 +307,8 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
             ViewMs = (ushort)Math.Clamp(viewMs, 0, ushort.MaxValue),
             DelayMs = (ushort)(context.Motion.RewindMs > 0 ? delayMs : 0),
         };
+        if (ping.ViewMs > 0)
+            context.Cache.Predictor.RowDelayMs = ping.ViewMs + ping.DelayMs;
         Send(Kind.Ping, ping.ToArray());
     }
 

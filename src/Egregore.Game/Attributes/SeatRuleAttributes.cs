@@ -9,7 +9,8 @@ namespace Egregore;
 /// It takes a <see cref="ReducerContext"/>, a row that the seat controls, and the row that this one touches. Without
 /// the first row, the seat's own position touches. Both tables need a <c>[Cell]</c> position. Two rows touch if they
 /// come within the sum of their <see cref="RadiusAttribute">radii</see> and <see cref="Radius"/>, anywhere along the
-/// seat's last step.
+/// seat's last step. If the other row moves, set the motion's <c>RewindMs</c>: it is then touched where the player has
+/// drawn it, and anywhere along its own step.
 /// </para>
 /// <para>
 /// Each touch is a transaction of its own with the seat as <c>ctx.Sender</c>, after all steps and before <c>OnTick</c>.

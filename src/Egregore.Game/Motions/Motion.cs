@@ -74,7 +74,8 @@ public abstract class Motion<
 
     /// <summary>
     /// The limit of lag compensation, in milliseconds, 0 to 1,000; 250 is usual. Above 0, <c>ctx.SeenBySender</c>
-    /// works, and clients interpolate other players instead of extrapolating them. Default 0.
+    /// works, a <c>[Touch]</c> finds moving rows where the player has drawn them, and clients interpolate other players
+    /// instead of extrapolating them. Default 0.
     /// </summary>
     public int RewindMs { get; init; }
 

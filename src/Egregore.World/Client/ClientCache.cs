@@ -38,8 +38,7 @@ public sealed class ClientCache
         {
             Skipped = OnRowSkipped,
             OwnRowArrived = (table, row) => _watches![table.Definition.Ordinal].MarkOwn(row),
-            LastVersionArrived = (table, row, wasHeld) =>
-                _watches![table.Definition.Ordinal].AddLastVersion(row, wasHeld),
+            LastVersionArrived = OnLastVersion,
         };
         Predictor = new Predictor(this, _pending);
         _watches = new TableWatch[Db.Tables.Length];
@@ -500,6 +499,7 @@ public sealed class ClientCache
         if (code == RefusalCode.None)
         {
             (Transaction, IsLoaded) = (header.Transaction, true);
+            Predictor.OnDelta(header.TimeMs);
         }
         if (code == RefusalCode.None && _pending.Count > 0)
         {
@@ -516,6 +516,12 @@ public sealed class ClientCache
             Acknowledge?.Invoke(header.Ack);
         }
         return code;
+    }
+
+    private void OnLastVersion(Table table, object row, bool wasHeld)
+    {
+        _watches[table.Definition.Ordinal].AddLastVersion(row, wasHeld);
+        Predictor.OnRowEnded(table, row);
     }
 
     private void RaiseSettled(CallResult result)

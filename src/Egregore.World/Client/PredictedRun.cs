@@ -44,4 +44,21 @@ internal sealed class PredictedRule(ReducerDefinition reducer, PeerId seat) : Pr
 {
     /// <summary>The rows that its first run has deleted.</summary>
     public List<RowChange> Deletions { get; set; } = [];
+
+    /// <summary>
+    /// Whether it is a touch that has deleted a row. The server may run it in another tick if the other row moves, so
+    /// the fate of that row says whether it has run.
+    /// </summary>
+    public bool IsToldByDeletion => Arguments is TouchedRows && Deletions.Count > 0;
+
+    public bool HasDeleted(Table table, object row)
+    {
+        foreach (var deletion in Deletions)
+        {
+            if (deletion.Table == table && table.HaveSameKey(deletion.Before!, row))
+                return true;
+        }
+
+        return false;
+    }
 }

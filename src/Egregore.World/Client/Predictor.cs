@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Egregore.Protocol;
+using Egregore.World.Replication;
 
 namespace Egregore.World.Client;
 
@@ -17,7 +18,8 @@ namespace Egregore.World.Client;
 /// server finds a wrong checksum and sends the exact ones to <see cref="Reconcile"/>.
 /// </para>
 /// <para>
-/// A call is repeated until its transaction has arrived, and a seat rule until a delta confirms its tick.
+/// A call is repeated until its transaction has arrived, and a seat rule until a delta confirms its tick. A touch that
+/// has deleted a row is repeated until the server has deleted that too, or has clearly not.
 /// </para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -36,6 +38,8 @@ public sealed class Predictor : ISeatRuleRunner
     private readonly List<PredictedRun> _runs = [];
     private readonly List<ControlledRow> _rowsBeforeRun = [];
     private readonly Avatars _statesAtCall;
+    private readonly RowHistory _history;
+    private readonly bool[] _isRewound;
 
     // Each table as the server has sent it, while predictions cover it.
     private readonly object?[] _confirmed;
@@ -53,8 +57,11 @@ public sealed class Predictor : ISeatRuleRunner
         _calls = calls;
         _statesAtCall = new Avatars(Db.Definition.Motion);
         _confirmed = new object?[Db.Tables.Length];
+        _history = new RowHistory(_simulation, seat => FindSeat(seat) is null ? null : RowDelayMs);
+        _isRewound = [.. Db.Tables.ToArray().Select(table => Db.Definition.RewindsTouchesOf(table.Definition))];
         if (_simulation.SeatRules is null)
             return;
+        _simulation.Context.History = _history;
         _simulation.Context.Events = [];
         _simulation.Context.EventBytesMax = Transactor.EventBytesMax;
     }
@@ -70,6 +77,9 @@ public sealed class Predictor : ISeatRuleRunner
 
     /// <summary>When the newest tick is drawn, on the clock of smoothed fields, in milliseconds.</summary>
     public long ShownMs { get; set; }
+
+    /// <summary>How far behind its tick this client draws smoothed fields, as it has told the server.</summary>
+    public int RowDelayMs { get; set; }
 
     /// <summary>Whether it predicts rows and calls. Turning it off leaves the server's rows.</summary>
     public bool IsOn
@@ -201,7 +211,7 @@ public sealed class Predictor : ISeatRuleRunner
         seat.Rows.Clear();
         Steps?.Read(ref reader, seat.Rows);
         later.ForEach(static call => call.States = null);
-        _rules.RemoveAll(rule => rule.Sender == seat.Id && MotionClock.Expand(rule.Tick, tick) > tick);
+        _rules.RemoveAll(rule => rule.Sender == seat.Id && IsStillToCome(rule));
         seat.RuledTick = Math.Min(seat.RuledTick, tick);
         Events.OnCorrected();
         Undo();
@@ -219,6 +229,10 @@ public sealed class Predictor : ISeatRuleRunner
         _simulation.Avatars.Set(seat.Id, seat.Now);
 
         long TickOf(PendingCall call) => MotionClock.Expand(call.Request.Tick, tick);
+
+        bool IsStillToCome(PredictedRule rule) =>
+            MotionClock.Expand(rule.Tick, tick) > tick
+            || (rule.IsToldByDeletion && seat.Rows.Exists(one => rule.HasDeleted(one.Table, one.Row)));
     }
 
     /// <summary>Predicts a new call. If that moves its seat, the server gets a checksum of the result.</summary>
@@ -258,6 +272,31 @@ public sealed class Predictor : ISeatRuleRunner
         _rules.Add(rule);
     }
 
+    /// <summary>Takes note of the server's changes. Call it after each delta, before <see cref="Redo"/>.</summary>
+    /// <param name="atMs">The delta's server time.</param>
+    internal void OnDelta(long atMs)
+    {
+        if (_simulation.SeatRules is null)
+            return;
+        foreach (var change in Db.Changes)
+        {
+            if (_isRewound[change.Table.Definition.Ordinal])
+                _history.Record(change, atMs);
+            if (change.After is null)
+                OnRowEnded(change.Table, change.Before!);
+        }
+    }
+
+    /// <summary>Stops repeating a touch whose deletion the server has made too, in whichever tick.</summary>
+    internal void OnRowEnded(Table table, object row)
+    {
+        foreach (var rule in _rules)
+        {
+            if (rule.IsToldByDeletion && rule.HasDeleted(table, row))
+                rule.Arguments = null;
+        }
+    }
+
     /// <summary>Stops repeating the seat rules that the server's rows now include.</summary>
     /// <param name="lowBits">Those of the last such tick.</param>
     internal void ConfirmRules(ushort lowBits)
@@ -268,7 +307,7 @@ public sealed class Predictor : ISeatRuleRunner
         for (var i = _rules.Count - 1; i >= 0; i--)
         {
             var ticksAgo = (short)(lowBits - _rules[i].Tick);
-            if (ticksAgo >= 0)
+            if (ticksAgo >= 0 && !_rules[i].IsToldByDeletion)
                 _rules[i].Arguments = null;
             if (ticksAgo >= (_rules[i].Deletions.Count == 0 ? 0 : deletedTicks))
                 _rules.RemoveAt(i);

@@ -16,8 +16,8 @@ public sealed partial class ReducerContext
     /// </summary>
     /// <param name="row">A current row of a table with <c>[Smooth]</c> fields.</param>
     /// <returns>
-    /// The row with the earlier values of those fields; do not write it back. The row is unchanged in a prediction, or
-    /// if the sender is not a player.
+    /// The row with the earlier values of those fields; do not write it back. The row is unchanged if the sender is
+    /// not a player. A prediction rewinds only the rows that a <c>[Touch]</c> can touch.
     /// </returns>
     /// <exception cref="InvalidOperationException">The motion's <c>RewindMs</c> is 0.</exception>
     /// <exception cref="ArgumentException">The record is not a table with a <c>[Smooth]</c> field.</exception>

@@ -12,11 +12,11 @@ internal readonly record struct StepStart(Position At, List<ControlledRow> Rows)
 /// </remarks>
 internal sealed class SeatRules(Simulation simulation)
 {
+    /// <summary>A longer step, as from one edge of the world to the other, touches nothing on its way.</summary>
+    public const double SweepUnitsMax = 16;
+
     // Further touches run in the next tick, if the rows still touch.
     private const int TouchesPerTickMax = 64;
-
-    // A longer step, as from one edge of the world to the other, touches nothing on its way.
-    private const double SweepUnitsMax = 16;
 
     private readonly Database _db = simulation.Db;
     private readonly ReducerDefinition[] _afterSteps =
@@ -26,6 +26,9 @@ internal sealed class SeatRules(Simulation simulation)
 
     private readonly TouchRule[] _touches = [.. simulation.Db.Definition.SeatRules.OfType<TouchRule>()];
     private readonly List<(ReducerDefinition Reducer, TouchedRows Keys)> _found = [];
+    private readonly StepThrottle _throttle = new();
+
+    private DrawnTouches Drawn => field ??= new(simulation.Context.History!, new(_db.Definition.Motion!.TickRateHz));
 
     /// <summary>Passes each call to a runner: the <c>[AfterStep]</c> methods, and then the touches.</summary>
     public void Run(PeerId seat, long tick, in StepStart start, ISeatRuleRunner runner)
@@ -37,7 +40,8 @@ internal sealed class SeatRules(Simulation simulation)
         {
             try
             {
-                Find(rule, seat, start);
+                using var scope = _db.Meter.Begin(simulation.Avatars.Get(seat)?.Throttle ?? _throttle);
+                Find(rule, seat, tick, start);
             }
             // A computed position or radius must not stop the world.
             catch (Exception e) when (e is not OutOfMemoryException)
@@ -50,6 +54,9 @@ internal sealed class SeatRules(Simulation simulation)
             runner.RunSeatRule(new(reducer, keys, seat, tick));
     }
 
+    private static Sweep SweepOf(Position from, Position to, double radius) =>
+        new(from.DistanceTo(to) <= SweepUnitsMax ? from : to, to, radius);
+
     private static Position? PositionBefore(ControlledRow row, List<ControlledRow> before)
     {
         foreach (var earlier in before)
@@ -61,28 +68,31 @@ internal sealed class SeatRules(Simulation simulation)
         return null;
     }
 
-    private void Find(TouchRule rule, PeerId seat, in StepStart start)
+    private void Find(TouchRule rule, PeerId seat, long tick, in StepStart start)
     {
         if (rule.Own is null)
         {
             var avatars = simulation.Avatars;
             if (avatars.Find(seat) is { IsEmpty: false } state)
-                AddTouches(rule, own: null, start.At, avatars.PositionOf(state));
+                AddTouches(rule, seat, tick, own: null, SweepOf(start.At, avatars.PositionOf(state), rule.Radius));
             return;
         }
 
         foreach (var own in simulation.Rows!.Of(seat))
         {
-            if (own.Table.Definition == rule.Own && rule.Own.Control!.PositionOf(own.Row) is { } at)
-                AddTouches(rule, own, PositionBefore(own, start.Rows) ?? at, at);
+            if (own.Table.Definition != rule.Own || rule.Own.Control!.PositionOf(own.Row) is not { } at)
+                continue;
+            var radius = rule.Radius + own.Table.RadiusOf(own.Row);
+            AddTouches(rule, seat, tick, own, SweepOf(PositionBefore(own, start.Rows) ?? at, at, radius));
         }
     }
 
-    private void AddTouches(TouchRule rule, ControlledRow? own, Position from, Position to)
+    private void AddTouches(TouchRule rule, PeerId seat, long tick, ControlledRow? own, in Sweep sweep)
     {
         var table = _db.Find(rule.Other.Name)!;
-        var radius = rule.Radius + (own?.Table.RadiusOf(own.Value.Row) ?? 0);
-        var rows = table.RowsTouching(from.DistanceTo(to) <= SweepUnitsMax ? from : to, to, radius);
+        var rows = _db.Definition.RewindsTouchesOf(rule.Other)
+            ? Drawn.Find(table, seat, tick, sweep)
+            : table.RowsTouching(sweep.From, sweep.To, sweep.Radius);
         for (var i = 0; i < rows.Count && _found.Count < TouchesPerTickMax; i++)
         {
             var isItself = own?.Table == table && table.HaveSameKey(own.Value.Row, rows[i]);

@@ -311,7 +311,7 @@ public sealed class Simulation : ISimulationState
             IsPrediction || IsReplica
         );
         Context.BeginEvents();
-        Context.FirstSpawnKey = call.PredictedTick == 0 ? 0 : SpawnKeys.First(call.Sender, call.PredictedTick);
+        Context.FirstSpawnKey = SpawnKeys.First(call);
         Context.IsSimulated = IsReplica || Recorder?.IsInStep == true || call.Reducer?.IsPredicted == true;
         Db.UsedSecret = null;
         if (call.Scheduled is { } scheduled)

@@ -5,8 +5,9 @@ namespace Egregore.World;
 /// <summary>Automatic keys for the rows that predicted code spawns in a replicated world.</summary>
 /// <remarks>
 /// A client cannot know the table's counter, since other players advance it. So the key follows from what both sides
-/// know: the seat, and the tick of its call or rule. The row takes the first free key from there. These keys lie in the
-/// upper half of the positive integers, which the counter reaches only after a billion rows.
+/// know: the seat, and the tick of its call or rule. For a touch, the two rows take the place of the tick, in which the
+/// sides may differ. The row takes the first free key from there. These keys lie in the upper half of the positive
+/// integers, which the counter reaches only after a billion rows.
 /// </remarks>
 internal static class SpawnKeys
 {
@@ -22,14 +23,19 @@ internal static class SpawnKeys
     // The ids of one device's seats differ only in their lowest bits.
     private const ulong Mixer = 0x9E37_79B9_7F4A_7C15;
 
-    /// <summary>The first key to try. It is never 0.</summary>
-    public static int First(PeerId seat, uint tick)
+    /// <summary>The first key to try; 0 if no client predicts the call.</summary>
+    public static int First(in Invocation call)
     {
-        var offset = (uint)(((seat.Low ^ seat.High) * Mixer) >> 32);
-        return Wrap(offset + (tick * KeysPerTick));
+        if (call.PredictedTick == 0)
+            return 0;
+        var offset = (uint)(((call.Sender.Low ^ call.Sender.High) * Mixer) >> 32);
+        var occasion = call.Arguments is TouchedRows rows ? HashOf(rows) : call.PredictedTick;
+        return Wrap(offset + (occasion * KeysPerTick));
     }
 
     public static int Next(int key) => Wrap((uint)key + 1);
+
+    private static uint HashOf(TouchedRows rows) => InputRuns.Checksum([.. rows.Own.Span, .. rows.Other.Span]);
 
     private static int Wrap(uint number) => (int)(Lowest | (number % Lowest));
 }

@@ -67,6 +67,15 @@ internal interface IRowHistory
 {
     /// <summary>The version of a current row that a player has drawn; the row itself if that is unknown.</summary>
     object SeenBy(PeerId player, Table table, object row);
+
+    /// <summary>How far behind its own tick a player draws smoothed fields, in milliseconds; null for a bot.</summary>
+    int? DelayMsOf(PeerId player);
+
+    /// <summary>A current row with its smoothed fields as of a server time.</summary>
+    object At(Table table, object row, long atMs);
+
+    /// <summary>The recent speed of the fastest row of a table that seats touch, in units a millisecond.</summary>
+    double SpeedMaxOf(Table table);
 }
 
 /// <summary>What code on the tables needs of the simulation that runs them.</summary>

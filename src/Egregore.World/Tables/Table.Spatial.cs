@@ -94,6 +94,8 @@ public sealed partial class Table<TRow, TKey>
 
     internal override double RadiusOf(object row) => Typed.RadiusOf?.Invoke((TRow)row) ?? 0;
 
+    internal override Position PlaceOf(object row) => PositionOf((TRow)row);
+
     internal override IReadOnlyList<object> RowsTouching(Position from, Position to, double radius) =>
         Touching(from, to, radius);
 

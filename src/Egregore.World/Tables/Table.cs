@@ -147,6 +147,9 @@ public abstract class Table
     /// <summary>A row's radius in units; 0 if the table has none.</summary>
     internal abstract double RadiusOf(object row);
 
+    /// <summary>A row's <c>[Cell]</c> position.</summary>
+    internal abstract Position PlaceOf(object row);
+
     /// <summary>The rows that a circle touches on its way.</summary>
     internal abstract IReadOnlyList<object> RowsTouching(Position from, Position to, double radius);
 

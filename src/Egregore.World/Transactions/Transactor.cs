@@ -41,7 +41,7 @@ public sealed class Transactor
             Transaction = at.Transaction,
             WorldTimeMs = at.WorldTimeMs,
         };
-        var history = new RowHistory(Simulation);
+        var history = new RowHistory(Simulation, player => Simulation.Avatars.Rewind?.RowDelayMsOf(player));
         Context.Events = [];
         Context.EventBytesMax = EventBytesMax;
         Context.History = history;

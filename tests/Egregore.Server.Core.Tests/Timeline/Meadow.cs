@@ -40,8 +40,17 @@ public sealed partial class Meadow : Game
         [Cell, Smooth] Vector2 At,
         int Health,
         float Speed = 0,
-        [Radius] float Radius = 0.2f
+        [Radius] float Radius = 0.2f,
+        float Drift = 0
     );
+
+    /// <summary>What a hit leaves behind.</summary>
+    [Table(Durable = false)]
+    public partial record Splinter([Key(Auto = true)] int Id, [Cell] Vector2 At);
+
+    /// <summary>A target has run into a hero.</summary>
+    [Event]
+    public partial record Bumped(int Target);
 
     [Event]
     public partial record Struck(int Arrow, Vector2 At);
@@ -52,14 +61,16 @@ public sealed partial class Meadow : Game
     [Event(Confirmed = true)]
     public partial record Swallowed(int Berry);
 
-    protected override IMotion Motion => new Controls<Pad> { TickRateHz = 30 };
+    public int RewindMs { get; init; }
+
+    protected override IMotion Motion => new Controls<Pad> { TickRateHz = 30, RewindMs = RewindMs };
 
     protected override void OnJoin(ReducerContext ctx) => Heroes.Put(new Hero(ctx.Sender, Vector2.Zero));
 
     protected override void OnTick(ReducerContext ctx)
     {
-        foreach (var target in Targets.Rows.Where(target => target.Speed != 0))
-            Targets.Put(target with { At = target.At + new Vector2(target.Speed, 0) });
+        foreach (var target in Targets.Rows.Where(target => target.Speed != 0 || target.Drift != 0))
+            Targets.Put(target with { At = target.At + new Vector2(target.Speed, target.Drift) });
     }
 
     [Bot]
@@ -108,10 +119,18 @@ public sealed partial class Meadow : Game
     {
         Arrows.Delete(arrow.Id);
         ctx.Emit(new Struck(arrow.Id, target.At));
+        Splinters.Insert(new Splinter(Id: 0, target.At));
         if (target.Health > 1)
             Targets.Put(target with { Health = target.Health - 1 });
         else
             Targets.Delete(target.Id);
+    }
+
+    [Touch]
+    private static void Bump(ReducerContext ctx, Hero hero, Target target)
+    {
+        Targets.Delete(target.Id);
+        ctx.Emit(new Bumped(target.Id));
     }
 
     [Reducer(Predicted = true)]
@@ -128,6 +147,10 @@ public sealed partial class Meadow : Game
     [Reducer]
     private static void Place(ReducerContext ctx, int id, float x, int health, float speed) =>
         Targets.Put(new Target(id, new(x, 0), health, speed));
+
+    [Reducer]
+    private static void Launch(ReducerContext ctx, int id, Vector2 at, Vector2 stride) =>
+        Targets.Put(new Target(id, at, Health: 1, stride.X, Radius: 0.5f, stride.Y));
 
     [Reducer]
     private static void Hire(ReducerContext ctx) => ctx.AddBot("Rex");

@@ -3,8 +3,8 @@ namespace Egregore.Simulator;
 /// <summary>Coins that seats pick up by touching them.</summary>
 internal sealed partial class Foragers : GameSystem
 {
-    // Bots and NPCs never stand still, so the world would not settle if they could pick a berry at any time.
-    private const int FreshMs = 2_000;
+    /// <summary>Bots and NPCs never stand still, so a row that can always be touched would never settle.</summary>
+    public const int FreshMs = 2_000;
 
     [Table(Name = "Berries", Range = Economy.PileRange)]
     public partial record Berry([Key] long Id, [Cell] Position At, long FreshUntilMs);
@@ -86,5 +86,22 @@ internal sealed partial class Darters : GameSystem
     {
         Darts.Delete(dart.Id);
         Foragers.PickUp(ctx, berry);
+    }
+}
+
+/// <summary>Touches of rows that move, which lag compensation finds in the past.</summary>
+internal sealed partial class Shearers : GameSystem
+{
+    public const Features Needs = Features.SeatRules | Features.Crowds;
+
+    [Touch(Radius = 1)]
+    private static void Shear(ReducerContext ctx, Flocks.Sheep sheep)
+    {
+        if (ctx.WorldTimeMs > sheep.FreshUntilMs)
+            return;
+        if (sheep.Wool.Length > 0)
+            Flocks.Flock.Put(sheep with { Wool = "" });
+        else
+            Flocks.Flock.Delete(sheep.Id);
     }
 }

@@ -108,6 +108,7 @@ internal sealed partial class MatrixGame : Game
             .. With(Features.LagCompensation, new Snipers()),
             .. With(Features.AutoKeys, new Lottery()),
             .. With(Features.Crowds, new Flocks()),
+            .. With(Shearers.Needs, new Shearers()),
             .. With(Features.Migrations, Release == 1 ? new FirstArchive() : new SecondArchive()),
         ];
 

@@ -158,12 +158,15 @@ internal sealed partial class Flocks : GameSystem
     private const int FlockSize = 60;
     private const int SheepMax = 120;
 
+    private static readonly string Fleece = new('w', 100);
+
     [Table(Name = "Flock", Durable = false, Range = Economy.PileRange)]
     public partial record Sheep(
         [Key] long Id,
         [Cell, Smooth, Precision(Precision)] Position At,
         [Priority] int Weight,
         string Wool,
+        long FreshUntilMs,
         [Private] int StepsLeft
     );
 
@@ -176,7 +179,8 @@ internal sealed partial class Flocks : GameSystem
         for (var i = 0; i < FlockSize; i++)
         {
             var at = Position.At(ctx.Here.X + (i % 8), ctx.Here.Y + (i / 8));
-            var sheep = new Sheep((token * FlockSize) + i, at, Weight: i % 4, new string('w', 100), steps);
+            var freshUntilMs = ctx.WorldTimeMs + Foragers.FreshMs;
+            var sheep = new Sheep((token * FlockSize) + i, at, Weight: i % 4, Fleece, freshUntilMs, steps);
             if (Flock.IsLocal(sheep))
                 Flock.Insert(sheep);
         }
