@@ -156,7 +156,28 @@ describe('smoothed fields', () => {
     expect(draw(10_050)).toBe(1);
     correct(10_050, 5);
     put(10_060, 6);
-    expect([10_060, 10_460, 10_860].map(draw)).toEqual([expect.closeTo(2.4), expect.closeTo(4.2), 6]);
+    expect([10_060, 10_460, 10_860].map(draw)).toEqual([expect.closeTo(1.4), expect.closeTo(3.7), 6]);
+  });
+
+  it.each([
+    [120, ChangeKind.Early],
+    [120, ChangeKind.CatchingUp],
+    [400, ChangeKind.CatchingUp],
+  ])('keep their course when prediction begins, and gain %i ms slowly (kind %i)', (gainMs, kind) => {
+    const { change, receive, put, draw } = monsters();
+    const [frameMs, tickMs, startMs] = [10, 30, 10_010];
+    // The row moves one unit each millisecond.
+    for (let atMs = 9_900; atMs <= 10_100; atMs += 50) receive(atMs, atMs);
+    let before = draw(startMs - tickMs)!;
+    change({ id: 1, at: { x: startMs + gainMs, y: 7 }, size: 0 }, startMs, kind);
+    for (let timeMs = startMs - tickMs + frameMs; timeMs <= 11_000; timeMs += frameMs) {
+      if ((timeMs - startMs) % tickMs === 0) put(timeMs + tickMs, timeMs + tickMs + gainMs);
+      const drawn = draw(timeMs)!;
+      expect((drawn - before) / frameMs).toBeGreaterThan(0.99);
+      expect((drawn - before) / frameMs).toBeLessThan(1.51);
+      before = drawn;
+    }
+    expect(before).toBeCloseTo(11_000 + gainMs);
   });
 
   it('lie between the values around the drawn time, while other fields are current', () => {

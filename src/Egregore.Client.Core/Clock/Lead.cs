@@ -73,6 +73,16 @@ internal sealed class Lead
         OffsetMs = Target(serverOffsetMs);
     }
 
+    /// <summary>
+    /// Starts from a thin client's estimate. Its pings have settled that, and the player may be moving, so the clock
+    /// follows new samples slowly.
+    /// </summary>
+    public void TakeOver(long arrivedMinusSentMs, long serverOffsetMs, double nowMs)
+    {
+        Restart(arrivedMinusSentMs, serverOffsetMs, nowMs);
+        _settledMs = nowMs;
+    }
+
     /// <summary>Call it once per frame, also before the first welcome.</summary>
     public void AddFrame(double passedMs)
     {

@@ -91,7 +91,12 @@ public sealed class ServerClock
     }
 
     /// <summary>Continues with the delay of a thin client.</summary>
-    internal void TakeOver(int delayMs) => _delayMs = _delay.WantedMs = delayMs;
+    internal void TakeOver(int delayMs)
+    {
+        _delayMs = _delay.WantedMs = delayMs;
+        // The first frame predicts before it advances this clock, and needs the drawn time for that.
+        Advance(_context.NowMs);
+    }
 
     /// <summary>The delay for a ping.</summary>
     internal int ReportDelay() => _reportedDelayMs = DelayMs;

@@ -165,7 +165,7 @@ public sealed class OwnMotion
         Rollback?.Advance(nowMs, passedMs);
         if (!hasTicks)
             return;
-        Predictor.ShownMs = (long)(_clock.TimeOf(Tick + 1) - Lead.OffsetMs + _context.SmoothOffsetMs);
+        UpdateShownTime();
         Predictor.StepLinked(Tick);
         ShowRows();
     }
@@ -236,6 +236,7 @@ public sealed class OwnMotion
             _prediction.ActiveTick = Tick + 1;
         if (verdict != CorrectionVerdict.Apply)
             return false;
+        var isFirstPrediction = _prediction.AwaitsRows;
         var hasChanged = Reconcile(
             tick,
             correction[..size],
@@ -243,7 +244,10 @@ public sealed class OwnMotion
             reader.LastCall,
             reader.Rows
         );
-        _context.Cache.RaiseChanges(isCorrection: true);
+        if (isFirstPrediction)
+            _context.Cache.RaiseChanges(new(ChangeKind.CatchingUp, Predictor.ShownMs));
+        else
+            _context.Cache.RaiseChanges(isCorrection: true);
         return hasChanged;
     }
 
@@ -258,6 +262,7 @@ public sealed class OwnMotion
         var isTeleport = marks is not null && (marks & AvatarMarks.Teleports) != _teleports;
         _teleports = marks & AvatarMarks.Teleports;
         _deadlineMs = 0;
+        _prediction.AwaitsRows = false;
         var shown = ShownAt(_advancedMs);
         var (predicted, isSame) = (_prediction.Checksum, state.SequenceEqual(Now));
         state.CopyTo(_prediction.Now);
@@ -300,6 +305,8 @@ public sealed class OwnMotion
     internal void ResumeFrom(long tick, ReadOnlySpan<byte> state, ReadOnlySpan<byte> inputs)
     {
         OnCorrection(MotionClock.Bound(tick), state);
+        // A thin client has only the rows of deltas. The exact ones come with a correction, a round trip from now.
+        _prediction.AwaitsRows = Predictor.HasSteps;
         for (; !inputs.IsEmpty; inputs = inputs[_motion.InputSizeBytes..])
         {
             inputs[.._motion.InputSizeBytes].CopyTo(InputAt(++_prediction.Tick));
@@ -309,6 +316,8 @@ public sealed class OwnMotion
         }
 
         _inputs.Restart(Tick);
+        // That correction may arrive before the next tick.
+        UpdateShownTime();
     }
 
     private void PredictNext(double nowMs, bool isNewest)
@@ -381,6 +390,9 @@ public sealed class OwnMotion
         _prediction.Track = null;
         return Predictor.Step(_prediction, tick, isRepeat);
     }
+
+    private void UpdateShownTime() =>
+        Predictor.ShownMs = (long)(_clock.TimeOf(Tick + 1) - Lead.OffsetMs + _context.SmoothOffsetMs);
 
     private void ShowRows()
     {

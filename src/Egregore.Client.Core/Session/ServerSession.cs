@@ -192,7 +192,7 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
     public void TakeOver(Takeover session)
     {
         (OffsetMs, _minRttMs, RttMs) = (MotionClock.Bound(session.OffsetMs), session.RttMs, session.RttMs);
-        prediction.Lead.Restart(OffsetMs + (session.RttMs / 2), OffsetMs, context.NowMs);
+        prediction.Lead.TakeOver(OffsetMs + (session.RttMs / 2), OffsetMs, context.NowMs);
     }
 
     /// <summary>Asks for the wanted level of prediction, until the server answers: a rate limit may drop it.</summary>

@@ -16,6 +16,9 @@ public class PredictedSeat(PeerId id, IMotionRules motion, int inputTicks)
     /// <summary>Whether it is a further seat that this connection has not welcomed yet.</summary>
     public bool IsJoining { get; set; }
 
+    /// <summary>Whether it lacks the exact rows from which to predict. Meanwhile, deltas move its rows.</summary>
+    public bool AwaitsRows { get; set; }
+
     /// <summary>The tick of <see cref="Now"/>.</summary>
     public long Tick { get; set; }
 

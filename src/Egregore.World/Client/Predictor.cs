@@ -143,7 +143,7 @@ public sealed class Predictor : ISeatRuleRunner
             steps.Follow(seat.Rows, next);
         }
 
-        if (Rules is { } rules)
+        if (Rules is { } rules && !seat.AwaitsRows)
         {
             _simulation.Avatars.Set(seat.Id, next);
             rules.Run(seat.Id, tick, new(Db.Definition.Motion!.Position(seat.Before), seat.RowsBefore), this);
@@ -368,7 +368,7 @@ public sealed class Predictor : ISeatRuleRunner
                 return table.Definition.Control.IsSteered;
         }
 
-        return FindSeat(id) is not null;
+        return FindSeat(id) is { AwaitsRows: false };
     }
 
     internal PredictedSeat? FindSeat(PeerId id)

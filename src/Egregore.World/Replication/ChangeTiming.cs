@@ -24,6 +24,11 @@ public enum ChangeKind : byte
 
     /// <summary>It replaces a wrong prediction at once, and its smoothed fields glide to the right values.</summary>
     Corrected,
+
+    /// <summary>
+    /// The first prediction after a page's thin client. It shows at once, and its smoothed fields catch up slowly.
+    /// </summary>
+    CatchingUp,
 }
 
 /// <summary>When a client draws the change of a row. The default value stands for "at once".</summary>

@@ -79,15 +79,17 @@ internal sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table
         if (timing.Kind == ChangeKind.Immediate || (before is null && !timing.Waits))
             Remove(key);
         if (timing.Kind == ChangeKind.Corrected && before is not null)
-            Correct(key, before, after, timing.AtMs);
+            Correct(key, before, after, timing.AtMs, GlideMs);
         if (timing.Kind is ChangeKind.Immediate or ChangeKind.Corrected)
             return;
         if (!_tracks.TryGetValue(key, out var track))
             _tracks[key] = track = [];
         if (before is null || timing.Kind == ChangeKind.Teleported)
             Jump(track, before, after, timing.AtMs);
+        else if (BeginsPrediction(track, timing))
+            CatchUp(track, before, after, timing.AtMs);
         else
-            Move(track, before, after, timing, delayMs);
+            Move(track, before, after, timing.AtMs, delayMs);
         while (track.Count > 1 && track[1].AtMs < timing.AtMs - delayMs - SlackMs)
             track.RemoveAt(0);
     }
@@ -106,16 +108,23 @@ internal sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table
         track.Add((atMs, after));
     }
 
-    private void Move(List<(long AtMs, TRow Row)> track, TRow before, TRow after, ChangeTiming timing, int delayMs)
-    {
-        var atMs = timing.AtMs;
-        // The row is predicted from now on, and no longer drawn in the past.
-        if (track.Count > 0 && atMs < track[^1].AtMs && !timing.Waits)
-        {
-            _errors[table.Key(after)] = (atMs + CatchUpMs, CatchUpMs, At(before, atMs), before);
-            track.Clear();
-        }
+    /// <summary>Only a predicted step can be due before the server's newest version.</summary>
+    private static bool BeginsPrediction(List<(long AtMs, TRow Row)> track, ChangeTiming timing) =>
+        timing.Kind == ChangeKind.CatchingUp
+        || (timing.Kind == ChangeKind.Early && track.Count > 0 && timing.AtMs < track[^1].AtMs);
 
+    /// <summary>Ends an interpolated track where the prediction begins. Its later versions are never drawn.</summary>
+    private void CatchUp(List<(long AtMs, TRow Row)> track, TRow before, TRow after, long atMs)
+    {
+        var reached = Interpolate(before, atMs);
+        while (track.Count > 0 && track[^1].AtMs >= atMs)
+            track.RemoveAt(track.Count - 1);
+        track.Add((atMs, reached));
+        Correct(table.Key(after), reached, after, atMs, CatchUpMs);
+    }
+
+    private static void Move(List<(long AtMs, TRow Row)> track, TRow before, TRow after, long atMs, int delayMs)
+    {
         // A row that has rested starts to move one delay before its new value.
         if (track.Count == 0 || track[^1].AtMs < atMs - delayMs)
             track.Add((atMs - delayMs, before));
@@ -126,9 +135,9 @@ internal sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table
             track.Add((Math.Max(atMs, track[^1].AtMs), after));
     }
 
-    private void Correct(TKey key, TRow before, TRow after, long atMs)
+    private void Correct(TKey key, TRow before, TRow after, long atMs, int glideMs)
     {
-        var endMs = Math.Max(atMs + GlideMs, _errors.GetValueOrDefault(key).EndMs);
+        var endMs = Math.Max(atMs + glideMs, _errors.GetValueOrDefault(key).EndMs);
         _errors[key] = (endMs, (int)(endMs - atMs), WithError(before, atMs), after);
         if (_tracks.TryGetValue(key, out var mispredicted))
             _tracks[key] = mispredicted.ConvertAll(version => (version.AtMs, Shift(version.Row, before, after)));

@@ -41,7 +41,7 @@ export class Smoother {
     const { kind, atMs } = timing;
     this.#readers ??= this.valuesOf(row).map((value) => this.#readerOf(value));
     if (!before && !waits(timing)) this.remove(key);
-    if (!before && (kind === ChangeKind.Immediate || kind === ChangeKind.Corrected)) return;
+    if (!before && !waits(timing) && kind !== ChangeKind.Early) return;
     const values = this.#flatten(row, atMs, this.#values);
     const track = this.#tracks.get(key) ?? {
       versions: before ? this.#flatten(before, atMs - delayMs, []) : [...values],
@@ -54,9 +54,12 @@ export class Smoother {
     if (before && same === values.length) return;
     if (kind === ChangeKind.Immediate) return this.remove(key);
     this.#tracks.set(key, track);
-    if (kind === ChangeKind.Corrected) return this.#correct(track, atMs);
+    if (kind === ChangeKind.Corrected) return this.#correct(track, atMs, GLIDE_MS);
+    // Only a predicted step can be due before the server's newest version.
+    const isOvertaking = kind === ChangeKind.Early && atMs < track.versions[last]!;
+    if (isOvertaking || kind === ChangeKind.CatchingUp) return this.#catchUp(track, atMs);
     if (!before || kind === ChangeKind.Teleported) this.#holdUntil(track, atMs);
-    else this.#prepareMove(track, timing, delayMs);
+    else this.#prepareMove(track, atMs, delayMs);
     this.#append(track, Math.max(this.#drawnMs, atMs - delayMs - SLACK_MS));
   }
 
@@ -103,7 +106,7 @@ export class Smoother {
   }
 
   /** Shifts a mispredicted track to the new values, and keeps the difference as its error. */
-  #correct(track: Track, atMs: number): void {
+  #correct(track: Track, atMs: number, glideMs: number): void {
     const [{ versions }, values] = [track, this.#values];
     const last = versions.length - values.length;
     const correction = this.#subtract(versions, last, values, 0, [atMs]);
@@ -112,7 +115,16 @@ export class Smoother {
       versions[last + i] = values[i]!;
     }
     track.error = addError(correction, track, atMs);
-    track.errorEndMs = Math.max(track.errorEndMs, atMs + GLIDE_MS);
+    track.errorEndMs = Math.max(track.errorEndMs, atMs + glideMs);
+  }
+
+  /** Ends an interpolated track where the prediction begins, since its later versions are never drawn. */
+  #catchUp(track: Track, atMs: number): void {
+    const { versions } = track;
+    const reached = this.#interpolate({ ...track, error: undefined }, atMs, [...this.#values]);
+    while (versions.at(-reached.length)! >= atMs) versions.length -= reached.length;
+    versions.push(...reached);
+    this.#correct(track, atMs, CATCH_UP_MS);
   }
 
   /** Repeats the newest values at a later time. So a row rests or jumps, and a deleted one keeps its place. */
@@ -121,22 +133,16 @@ export class Smoother {
     if (atMs > versions[last]!) versions.push(atMs, ...versions.slice(last + 1));
   }
 
-  #prepareMove(track: Track, timing: Timing, delayMs: number): void {
+  #prepareMove(track: Track, atMs: number, delayMs: number): void {
     const { versions } = track;
     const last = versions.length - this.#values.length;
-    if (timing.atMs < versions[last]! && !waits(timing)) {
-      // The row is predicted from now on, and no longer drawn in the past.
-      const drawn = this.#interpolate(track, timing.atMs, [...this.#values]);
-      track.error = this.#subtract(drawn, 0, versions, last, [timing.atMs]);
-      track.errorEndMs = timing.atMs + CATCH_UP_MS;
-      versions.splice(0, last + 1, timing.atMs - delayMs);
-    } else if (timing.atMs <= versions[last]! && last > 0) {
+    if (atMs <= versions[last]! && last > 0) {
       // Of several values with one time, the last counts.
       this.#values[0] = versions[last]!;
       versions.length = last;
     } else {
       // A row that has rested starts to move one delay before its new value.
-      this.#holdUntil(track, timing.atMs - delayMs);
+      this.#holdUntil(track, atMs - delayMs);
     }
   }
 

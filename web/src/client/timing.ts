@@ -1,5 +1,5 @@
 /** How the change of a row is drawn; see `ChangeKind` in C#. */
-export const ChangeKind = { Immediate: 0, Delayed: 1, Teleported: 2, Early: 3, Corrected: 4 } as const;
+export const ChangeKind = { Immediate: 0, Delayed: 1, Teleported: 2, Early: 3, Corrected: 4, CatchingUp: 5 } as const;
 
 /** `atMs` is when the row's smoothed fields have their new values, on the clock by which they are drawn. */
 export interface Timing {
