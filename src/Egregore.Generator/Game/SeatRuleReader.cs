@@ -15,7 +15,8 @@ internal static class SeatRuleReader
         var touch = Find(method, "Touch");
         var types = method.Parameters.Skip(1).Select(parameter => parameter.Type).ToArray();
         var radius = touch is null ? 0 : Argument(touch, "Radius") as double? ?? 0;
-        var problem = touch is null ? CheckAfterStep(method, types) : CheckTouch(method, types, radius);
+        var problem = CheckAttributes(method, touch is null ? "AfterStep" : "Touch")
+            ?? (touch is null ? CheckAfterStep(method, types) : CheckTouch(method, types, radius));
         if (problem is not null)
         {
             context.Fail(GameErrorKind.SeatRule, method, problem);
@@ -32,10 +33,12 @@ internal static class SeatRuleReader
     }
 
     private static bool IsRule(IMethodSymbol method) =>
-        method is { ReturnsVoid: true, IsAsync: false, Arity: 0 }
-        && TakesContext(method)
-        && !HasRefParameters(method)
-        && DeclaringAttributes.Count(attribute => Find(method, attribute) is not null) == 1;
+        method is { ReturnsVoid: true, IsAsync: false, Arity: 0 } && TakesContext(method) && !HasRefParameters(method);
+
+    private static string? CheckAttributes(IMethodSymbol method, string own) =>
+        DeclaringAttributes.FirstOrDefault(name => name != own && Find(method, name) is not null) is { } other
+            ? $"{method.Name} has [{own}], so the engine calls it: remove [{other}]"
+            : null;
 
     private static string? CheckAfterStep(IMethodSymbol method, ITypeSymbol[] types) =>
         IsRule(method) && types.Length == 1 && types[0].IsUnmanagedType
@@ -50,6 +53,8 @@ internal static class SeatRuleReader
                 + "records of two tables. Without the first, the seat's own position touches";
         }
 
-        return radius is >= 0 and < double.PositiveInfinity ? null : $"the Radius of {method.Name} must be 0 or more";
+        return radius is >= 0 and < double.PositiveInfinity
+            ? null
+            : $"the Radius of {method.Name} must be a finite number, 0 or more";
     }
 }

@@ -200,6 +200,13 @@ public sealed class GameErrorTests
     public void An_invalid_query_is_refused(string id, string says, string code) => Check(id, says, InGame(code));
 
     [Theory]
+    [InlineData("remove [Reducer]", "[Touch, Reducer] void |Eat(ReducerContext ctx, Coin coin) { }")]
+    [InlineData("remove [Reducer]", "[AfterStep, Reducer] void |Shoot(ReducerContext ctx, Stick stick) { }")]
+    [InlineData("finite", "[Touch(Radius = double.PositiveInfinity)] void |Eat(ReducerContext ctx, Coin coin) { }")]
+    public void An_invalid_seat_rule_is_refused(string says, string code) =>
+        Check("EGGAME038", says, InGame($"[Table] public partial record Coin([Key] int Id); {code}"));
+
+    [Theory]
     [InlineData("use PeerId instead of int", "[Table] public partial record A([Key, Owner] int |Id);")]
     [InlineData("one owner", "[Table] public partial record A([Key, Owner] PeerId X, [Owner] PeerId |Y);")]
     [InlineData("remove Private", "[Table(Private = true)] public partial record A([Key, Owner] PeerId |X);")]
