@@ -70,9 +70,12 @@ internal sealed class TouchRule(
     {
         var table = tables.FirstOrDefault(table => table.RowType == row)
             ?? throw new ArgumentException($"{Method} needs the table of {row.Name}: list its system in Game.Systems.");
-        return table is { HasPositions: true, IsShared: false }
-            ? table
-            : throw new ArgumentException($"{Method} needs a [Cell] position in {row.Name}, and a table of one room.");
+        // This comes first, since a shared table cannot have a position.
+        if (table.IsShared)
+            throw new ArgumentException($"{Method} touches only the rows of one room: remove the Scope of {row.Name}.");
+        if (!table.HasPositions)
+            throw new ArgumentException($"{Method} needs to know where a {row.Name} is: mark its position [Cell].");
+        return table;
     }
 }
 

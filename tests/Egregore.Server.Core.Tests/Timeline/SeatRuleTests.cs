@@ -177,10 +177,40 @@ public sealed class SeatRuleTests(ITestOutputHelper output)
         Assert.Equal(corrections, ada.Corrections);
     }
 
+    [Fact]
+    public void A_touch_of_a_table_without_a_position_says_to_add_one() =>
+        Assert.Contains("[Cell]", Assert.Throws<EgregoreEnvironmentException>(() => new TestWorld<Nowhere>()).Message);
+
+    [Fact]
+    public void A_touch_of_a_shared_table_says_to_remove_its_scope() =>
+        Assert.Contains("Scope", Assert.Throws<EgregoreEnvironmentException>(() => new TestWorld<Commons>()).Message);
+
     private TestPlayer Join(string name)
     {
         var player = _world.Join(name);
         _world.Advance(seconds: 2);
         return player;
     }
+}
+
+public sealed partial class Nowhere : Game
+{
+    [Table]
+    public partial record Coin([Key] int Id);
+
+    protected override IMotion Motion => new TopDown();
+
+    [Touch]
+    private static void Take(ReducerContext ctx, Coin coin) => Coins.Delete(coin.Id);
+}
+
+public sealed partial class Commons : Game
+{
+    [Table(Scope = Scope.Game)]
+    public partial record Coin([Key] int Id);
+
+    protected override IMotion Motion => new TopDown();
+
+    [Touch]
+    private static void Take(ReducerContext ctx, Coin coin) => Coins.Delete(coin.Id);
 }
