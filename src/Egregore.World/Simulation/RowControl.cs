@@ -11,6 +11,9 @@ internal abstract class RowControl
 
     public const int RowBytesMax = 1_024;
 
+    /// <summary>Why a transaction is rejected that would exceed <see cref="RowsPerSeatMax"/>.</summary>
+    public static readonly string TooManyRows = $"a seat can control at most {RowsPerSeatMax} rows";
+
     public abstract Type InputType { get; }
 
     /// <summary>Whether its step takes an input. Only then do a neighbour's inputs tell more than the server.</summary>
@@ -51,7 +54,7 @@ internal abstract class RowControl
         foreach (var other in table.Database.Tables)
             other.Definition.Control?.List(other, seat, rows);
         if (rows.Count >= RowsPerSeatMax)
-            throw new ReducerRejectedException($"a seat can control at most {RowsPerSeatMax} rows");
+            throw new ReducerRejectedException(TooManyRows);
     }
 }
 

@@ -209,8 +209,15 @@ public sealed class CallScheduler : ITransactionRunner
             }
         );
         avatar.Throttle.Charge(nowMs, _transactor.PenaltyMs);
-        if (outcome.Code == RefusalCode.Internal && nowMs >= _seatRulesQuietUntilMs)
+        // A rule may reject itself on purpose. But it has no caller who would hear of the engine's bound.
+        var isSeatFull = outcome.Code == RefusalCode.Rejected && outcome.Text == RowControl.TooManyRows;
+        if ((isSeatFull || outcome.Code == RefusalCode.Internal) && nowMs >= _seatRulesQuietUntilMs)
+        {
             _seatRulesQuietUntilMs = nowMs + LoopReportEveryMs;
+            if (isSeatFull)
+                _output.ReducerRejected(call.Reducer.Title, outcome.Text);
+        }
+
         // Its client has run the rule too, so the next checksum decides whether it needs a correction.
         if (avatar.IsMispredicted && !wasMispredicted)
             avatar.Changes |= AvatarChanges.Stepped;

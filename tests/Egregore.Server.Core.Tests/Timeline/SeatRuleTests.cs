@@ -178,6 +178,16 @@ public sealed class SeatRuleTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_rule_that_gives_a_seat_too_many_rows_is_logged_but_not_in_each_tick()
+    {
+        var world = new TestWorld<Litter>();
+        world.Join("Ada");
+        world.Advance(seconds: 4);
+
+        Assert.Matches("Drop.* at most 32 rows", Assert.Single(world.Log));
+    }
+
+    [Fact]
     public void A_touch_of_a_table_without_a_position_says_to_add_one() =>
         Assert.Contains("[Cell]", Assert.Throws<EgregoreEnvironmentException>(() => new TestWorld<Nowhere>()).Message);
 
@@ -191,6 +201,20 @@ public sealed class SeatRuleTests(ITestOutputHelper output)
         _world.Advance(seconds: 2);
         return player;
     }
+}
+
+public sealed partial class Litter : Game
+{
+    [Table(Durable = false)]
+    public partial record Crumb([Key(Auto = true)] int Id, [Controlled] PeerId Owner);
+
+    protected override IMotion Motion => new Controls<Stick> { TickRateHz = 30 };
+
+    [Step]
+    private static Crumb Lie(Crumb crumb) => crumb;
+
+    [AfterStep]
+    private static void Drop(ReducerContext ctx, Stick stick) => Crumbs.Insert(new Crumb(Id: 0, ctx.Sender));
 }
 
 public sealed partial class Nowhere : Game
