@@ -141,7 +141,7 @@ internal sealed class BotSeating
     {
         if (FindRow(player) is { IsHeld: true })
             Run(BotSeats.ReleaseName, player);
-        return !_transactor.Sessions.All.Any(session => session.Peer == player && session.HasEnded);
+        return !_transactor.Sessions.IsEnding(player);
     }
 
     private bool Accepts(Avatar avatar) =>

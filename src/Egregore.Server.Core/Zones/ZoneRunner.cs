@@ -334,7 +334,8 @@ internal sealed partial class ZoneRunner
 
     private int AwaitMsOf(Session session) => _uploads.Has(session) ? AwaitLargeCallMs : AwaitCallMs;
 
-    private bool MustStay(PeerId peer) => _stays.ContainsKey(peer);
+    /// <summary>A stand-in must not take its player's rows away before <c>OnLeave</c> has run on them.</summary>
+    private bool MustStay(PeerId peer) => _stays.ContainsKey(peer) || _transactor.Sessions.IsEnding(peer);
 
     /// <summary>
     /// For a player who walks just beyond the border, the next zone wakes up and begins to watch this one, and the

@@ -137,6 +137,9 @@ public sealed class SessionRegistry
     /// <summary>A peer's session that has not ended, or null. It takes time linear in the sessions.</summary>
     internal SessionState? Find(PeerId peer) => All.FirstOrDefault(state => state.Peer == peer && !state.HasEnded);
 
+    /// <summary>Whether a peer has a session whose end is not durable yet.</summary>
+    internal bool IsEnding(PeerId peer) => All.Any(state => state.Peer == peer && state.HasEnded);
+
     /// <summary>Adds a session whose arrival from another zone was just recorded.</summary>
     internal void AddArrived(SessionState state)
     {

@@ -31,6 +31,11 @@ public sealed class SimulatorTests
         Assert.Empty(events.Except(campaign.Counts.Keys));
     }
 
+    /// <summary>A change of the matrix gives these seeds other scripts. Then they may go.</summary>
+    [Theory]
+    [InlineData(1_101_378)] // A stand-in crossed a border while its player's OnLeave waited for shared rows.
+    public void A_seed_that_has_failed_passes(ulong seed) => Play(seed, seeds: 1);
+
     [Fact]
     [Trait("Suite", "Soak")]
     public void Every_property_holds_for_fresh_seeds() => Play((ulong)Soak.Seed, seeds: 1_000);
