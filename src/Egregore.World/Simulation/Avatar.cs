@@ -57,12 +57,6 @@ internal sealed class Avatar(PeerId id, int stateBytes)
     /// <summary>For each of the game's areas, whether it is inside. Null before its first step.</summary>
     public bool[]? IsInside { get; set; }
 
-    /// <summary>Where its last step began, until the game's <see cref="SeatRules"/> have run for that step.</summary>
-    public StepStart? StepStart { get; set; }
-
-    /// <summary>The list for <see cref="StepStart"/>.</summary>
-    public List<ControlledRow> RowsBefore => field ??= [];
-
     /// <summary>Counts its teleports, so that clients need not infer them from the distance.</summary>
     public byte Teleports { get; set; }
 
@@ -74,7 +68,7 @@ internal sealed class Avatar(PeerId id, int stateBytes)
     /// <summary>The last transaction, other than steps, that has changed its rows.</summary>
     public ulong EditedIn { get; set; }
 
-    /// <summary>The last transaction of a player's call that has changed its rows or its state.</summary>
+    /// <summary>The last transaction of a player's call or touch that has changed its rows or its state.</summary>
     public ulong CalledIn { get; set; }
 
     /// <summary>On a server, the real time of its steps that has not been charged yet.</summary>

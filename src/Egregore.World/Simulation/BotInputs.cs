@@ -5,7 +5,7 @@ namespace Egregore.World;
 /// <summary>Runs a <see cref="BotRule"/> outside of any transaction, so that it can only read.</summary>
 internal sealed class BotInputs(Simulation simulation, BotRule rule)
 {
-    private readonly ReducerContext _context = new(simulation.Db) { IsPure = true, BotCalls = new(simulation) };
+    private readonly ReducerContext _context = new(simulation.Db) { IsPure = true, BotCalls = new() };
     private readonly StepThrottle _throttle = new();
 
     /// <summary>Called with an exception of the game's method. Clients leave the report to the server.</summary>
@@ -17,7 +17,14 @@ internal sealed class BotInputs(Simulation simulation, BotRule rule)
     public void Play(ITransactionRunner host)
     {
         ChooseAll();
-        Calls.Run(host);
+        foreach (var (seat, call) in Calls.Accepted)
+        {
+            // An earlier call may have removed the bot.
+            if (simulation.Avatars.Get(seat) is { IsPresent: true, RunsBot: true })
+                host.RunBotCall(call, seat);
+        }
+
+        Calls.Clear();
         foreach (var avatar in CollectionsMarshal.AsSpan(simulation.Avatars.All))
         {
             // A call has added this bot.

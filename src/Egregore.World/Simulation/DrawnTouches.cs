@@ -3,7 +3,7 @@ using Egregore.Protocol;
 namespace Egregore.World;
 
 /// <summary>A circle that moves in a straight line during one tick.</summary>
-internal readonly record struct Sweep(Position From, Position To, double Radius);
+internal readonly record struct MovingCircle(Position From, Position To, double Radius);
 
 /// <summary>Lag compensation for touches: finds the rows that a seat touches where its player has drawn them.</summary>
 /// <remarks>
@@ -18,7 +18,7 @@ internal sealed class DrawnTouches(IRowHistory history, MotionClock clock)
     private readonly List<(double Progress, object Row)> _matches = [];
 
     /// <summary>The present versions of the rows, in the order in which they are touched.</summary>
-    public IReadOnlyList<object> Find(Table table, PeerId seat, long tick, in Sweep sweep)
+    public IReadOnlyList<object> Find(Table table, PeerId seat, long tick, in MovingCircle sweep)
     {
         if (history.DelayMsOf(seat) is not { } delayMs)
             return table.RowsTouching(sweep.From, sweep.To, sweep.Radius);
@@ -40,7 +40,7 @@ internal sealed class DrawnTouches(IRowHistory history, MotionClock clock)
     }
 
     /// <summary>Tests the sweep as the other circle sees it, while that moves too. Null if they do not touch.</summary>
-    private static double? ProgressAtTouch(in Sweep sweep, Position start, Position end, double radius)
+    private static double? ProgressAtTouch(in MovingCircle sweep, Position start, Position end, double radius)
     {
         if (start.DistanceTo(end) > SeatRules.SweepUnitsMax)
             start = end;

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore.Protocol;
 
 namespace Egregore.World;
@@ -28,7 +29,40 @@ internal sealed class SeatRules(Simulation simulation)
     private readonly List<(ReducerDefinition Reducer, TouchedRows Keys)> _found = [];
     private readonly StepThrottle _throttle = new();
 
+    // The steps whose rules have yet to run, and a list of rows for each.
+    private readonly List<(Avatar Avatar, StepStart Start, TimeProvider? Clock)> _steps = [];
+    private readonly List<List<ControlledRow>> _rowLists = [];
+
     private DrawnTouches Drawn => field ??= new(simulation.Context.History!, new(_db.Definition.Motion!.TickRateHz));
+
+    /// <summary>Notes where a seat's step begins.</summary>
+    /// <param name="avatar">The seat.</param>
+    /// <param name="rows">The rows that it controls, if the game has such tables.</param>
+    /// <param name="clock">Measures the time of its rules; null if that is charged to nobody.</param>
+    public void OnStepping(Avatar avatar, List<ControlledRow>? rows, TimeProvider? clock)
+    {
+        if (_rowLists.Count == _steps.Count)
+            _rowLists.Add([]);
+        var before = _rowLists[_steps.Count];
+        before.AddRange(CollectionsMarshal.AsSpan(rows));
+        _steps.Add((avatar, new(simulation.Avatars.PositionOf(avatar.State), before), clock));
+    }
+
+    /// <summary>Runs the rules of the seats that have stepped since the last call.</summary>
+    public void RunAfterSteps(long tick, ISeatRuleRunner runner)
+    {
+        foreach (var (avatar, start, clock) in _steps)
+        {
+            var started = clock?.GetTimestamp() ?? 0;
+            // An earlier seat's rule may have removed this one.
+            if (avatar.IsPresent)
+                Run(avatar.Id, tick, start, runner);
+            avatar.Work += clock?.GetElapsedTime(started) ?? default;
+            start.Rows.Clear();
+        }
+
+        _steps.Clear();
+    }
 
     /// <summary>Passes each call to a runner: the <c>[AfterStep]</c> methods, and then the touches.</summary>
     public void Run(PeerId seat, long tick, in StepStart start, ISeatRuleRunner runner)
@@ -54,7 +88,7 @@ internal sealed class SeatRules(Simulation simulation)
             runner.RunSeatRule(new(reducer, keys, seat, tick));
     }
 
-    private static Sweep SweepOf(Position from, Position to, double radius) =>
+    private static MovingCircle SweepOf(Position from, Position to, double radius) =>
         new(from.DistanceTo(to) <= SweepUnitsMax ? from : to, to, radius);
 
     private static Position? PositionBefore(ControlledRow row, List<ControlledRow> before)
@@ -87,7 +121,7 @@ internal sealed class SeatRules(Simulation simulation)
         }
     }
 
-    private void AddTouches(TouchRule rule, PeerId seat, long tick, ControlledRow? own, in Sweep sweep)
+    private void AddTouches(TouchRule rule, PeerId seat, long tick, ControlledRow? own, in MovingCircle sweep)
     {
         var table = _db.Find(rule.Other.Name)!;
         var rows = _db.Definition.RewindsTouchesOf(rule.Other)

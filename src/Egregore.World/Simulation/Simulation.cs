@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Egregore.Protocol;
 using Egregore.World.Journal;
@@ -206,8 +205,7 @@ public sealed class Simulation : ISimulationState
             Rows?.StepUnseated(tick);
         CommitSteps(host);
         Tick = tick;
-        for (var i = 0; SeatRules is not null && i < Avatars.All.Count; i++)
-            RunSeatRules(Avatars.All[i], tick, host);
+        SeatRules?.RunAfterSteps(tick, host);
         FireCrossings(tick, host);
         if (TickRule is { } rule && !isPaused && host.RunsLoops)
             host.RunLoop(rule, WorldTimeMs);
@@ -239,7 +237,7 @@ public sealed class Simulation : ISimulationState
         Invariant.Check(tick <= Tick);
         StepAvatar(avatar, tick, input, firesTriggers);
         CommitSteps(host);
-        RunSeatRules(avatar, tick, host);
+        SeatRules?.RunAfterSteps(tick, host);
         if (firesTriggers)
             FireCrossings(tick, host);
         else
@@ -311,7 +309,7 @@ public sealed class Simulation : ISimulationState
             IsPrediction || IsReplica
         );
         Context.BeginEvents();
-        Context.FirstSpawnKey = SpawnKeys.First(call);
+        Context.FirstSpawnKey = SpawnKeys.First(call.Sender, call.PredictedTick, call.Arguments);
         Context.IsSimulated = IsReplica || Recorder?.IsInStep == true || call.Reducer?.IsPredicted == true;
         Db.UsedSecret = null;
         if (call.Scheduled is { } scheduled)
@@ -389,8 +387,8 @@ public sealed class Simulation : ISimulationState
         Rows?.FollowJump(rows!, avatar);
         var triggers = firesTriggers ? Db.Definition.Triggers : null;
         var from = triggers is null ? default : _motion!.Position(avatar.State);
-        if (firesTriggers && SeatRules is not null)
-            NoteStepStart(avatar, rows);
+        if (firesTriggers)
+            SeatRules?.OnStepping(avatar, rows, clock);
         StepBody(avatar, tick, input);
         // The motion has normalized the input at the end of the state.
         if (Rows?.Step(rows!, avatar.Id, tick, avatar.State.AsSpan(^input.Length)) == true)
@@ -400,26 +398,6 @@ public sealed class Simulation : ISimulationState
         avatar.Work += clock?.GetElapsedTime(started) ?? default;
         if (triggers is not null)
             (_crossings ??= new(triggers)).Find(avatar, from, _motion!.Position(avatar.State));
-    }
-
-    private void NoteStepStart(Avatar avatar, List<ControlledRow>? rows)
-    {
-        avatar.RowsBefore.Clear();
-        avatar.RowsBefore.AddRange(CollectionsMarshal.AsSpan(rows));
-        avatar.StepStart = new(_motion!.Position(avatar.State), avatar.RowsBefore);
-    }
-
-    private void RunSeatRules(Avatar avatar, long tick, ITransactionRunner host)
-    {
-        if (avatar.StepStart is not { } start)
-            return;
-        avatar.StepStart = null;
-        var clock = avatar.IsBot || _server is null ? null : Db.Meter.Clock;
-        var started = clock?.GetTimestamp() ?? 0;
-        // An earlier seat's rule may have removed this one.
-        if (avatar.IsPresent)
-            SeatRules!.Run(avatar.Id, tick, start, host);
-        avatar.Work += clock?.GetElapsedTime(started) ?? default;
     }
 
     private void StepBody(Avatar avatar, long tick, ReadOnlySpan<byte> input)

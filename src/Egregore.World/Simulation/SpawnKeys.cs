@@ -24,12 +24,15 @@ internal static class SpawnKeys
     private const ulong Mixer = 0x9E37_79B9_7F4A_7C15;
 
     /// <summary>The first key to try; 0 if no client predicts the call.</summary>
-    public static int First(in Invocation call)
+    /// <param name="seat">The call's sender.</param>
+    /// <param name="tick">The tick in which its client has predicted it; 0 if none has.</param>
+    /// <param name="arguments">The call's arguments.</param>
+    public static int First(PeerId seat, uint tick, object arguments)
     {
-        if (call.PredictedTick == 0)
+        if (tick == 0)
             return 0;
-        var offset = (uint)(((call.Sender.Low ^ call.Sender.High) * Mixer) >> 32);
-        var occasion = call.Arguments is TouchedRows rows ? HashOf(rows) : call.PredictedTick;
+        var offset = (uint)(((seat.Low ^ seat.High) * Mixer) >> 32);
+        var occasion = arguments is TouchedRows rows ? HashOf(rows) : tick;
         return Wrap(offset + (occasion * KeysPerTick));
     }
 

@@ -10,16 +10,13 @@ internal sealed class RadiusIndex<TRow, TKey>
     private readonly TableIndex<TRow, TKey, Cell>[] _levels = new TableIndex<TRow, TKey, Cell>[LooseGrid.Levels];
     private readonly Func<TRow, double> _radiusOf;
 
-    public RadiusIndex(TableDefinition<TRow, TKey> definition)
+    public RadiusIndex(Func<TRow, double> radiusOf, Func<TRow, Cell> cellOf, KeyCodec<TKey> keys)
     {
-        _radiusOf = definition.RadiusOf!;
-        var cellOf = definition.PositionOf is not null
-            ? definition.CellOf!
-            : throw new InvalidOperationException($"The radius of {definition.Name} needs a [Cell] on a position.");
+        _radiusOf = radiusOf;
         for (var i = 0; i < _levels.Length; i++)
         {
             var level = i;
-            _levels[i] = new("", row => LooseGrid.CellOn(level, cellOf(row)), KeyCodec.For<Cell>(), definition.Codec);
+            _levels[i] = new("", row => LooseGrid.CellOn(level, cellOf(row)), KeyCodec.For<Cell>(), keys);
         }
     }
 

@@ -39,7 +39,9 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         _cells = definition.CellOf is null
             ? null
             : new TableIndex<TRow, TKey, Cell>("", definition.CellOf, KeyCodec.For<Cell>(), definition.Codec);
-        _radii = definition.RadiusOf is null ? null : new RadiusIndex<TRow, TKey>(definition);
+        if (definition is { RadiusOf: not null, PositionOf: null })
+            throw new InvalidOperationException($"The radius of {definition.Name} needs a [Cell] on a position.");
+        _radii = definition.RadiusOf is { } radiusOf ? new(radiusOf, definition.CellOf!, definition.Codec) : null;
         _byOwner =
             definition.OwnerOf is null || ReferenceEquals(definition.OwnerOf, _key)
                 ? null
