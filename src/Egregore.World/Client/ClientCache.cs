@@ -72,7 +72,7 @@ public sealed class ClientCache
     /// <summary>While a watcher is called: when its change is to be drawn.</summary>
     public ChangeTiming Timing { get; internal set; }
 
-    /// <summary>Called for each table with smoothed fields in a delta, with the delta's server time.</summary>
+    /// <summary>Called for each table whose smoothed fields a delta moves, with the delta's server time.</summary>
     public Action<TableDefinition, long>? MotionArrived
     {
         get => _deltas.MotionArrived;

@@ -196,6 +196,8 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         var table = skipsSimulated && section.Table is { Definition.IsSimulated: true } ? null : section.Table;
         _changed.Clear();
         var clockMs = parts.HasFlag(SectionParts.Clock) ? (long)reader.Varint() : section.ReliableClockMs;
+        // Without quantized fields, a table's clock stays at 0.
+        var mayHaveMoved = clockMs > section.ClockMs || clockMs == 0;
         Advance(section, clockMs);
         if (parts.HasFlag(SectionParts.Cells))
         {
@@ -208,7 +210,7 @@ internal sealed class DeltaReader(Database db, int rowsMax)
         _lastVersions.Clear();
         if (parts.HasFlag(SectionParts.Timeline) && !TryReadTimeline(ref reader, section, clockMs))
             return false;
-        if (header.TimeMs != 0 && table is { Definition.SmoothFields.Count: > 0 })
+        if (header.TimeMs != 0 && mayHaveMoved && table is { Definition.SmoothFields.Count: > 0 })
             MotionArrived?.Invoke(table.Definition, header.TimeMs);
         var removals = header.Datagram == 0 ? reader : new PartReader([0]);
         var isValid =

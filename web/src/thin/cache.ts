@@ -28,7 +28,7 @@ export class RowCache {
   #partBytes = 0;
   #creditBytes = 0;
 
-  /** `onMotion` is called for each table with smoothed fields in a delta, with the delta's server time. */
+  /** `onMotion` is called for each table whose smoothed fields a delta moves, with the delta's server time. */
   constructor(game: GameDescription, host: CoreHost, onMotion?: (table: number, atMs: number) => void) {
     [this.#host, this.#onMotion] = [host, onMotion];
     this.#tables = game.tables.map((table, i) => new CachedTable(table, (...change) => host.row(i, ...change)));
@@ -70,11 +70,14 @@ export class RowCache {
       const section = this.sections.get(head >> PART_BITS)!;
       // A newer server may have tables that this page lacks.
       const table = this.#tables.find(({ name }) => name === section.name);
-      if (atMs && table?.isSmooth) this.#onMotion?.(head >> PART_BITS, atMs);
+      const { clockMs } = section;
       const changed = section.read(reader, head, readRow, {
         removed: (row) => table?.remove(row.key, timingOf(row)),
         ended: (last, held) => atMs && table?.end(last.view!, held?.view, atMs),
       });
+      // Without quantized fields, a table's clock stays at 0.
+      const mayHaveMoved = section.clockMs > clockMs || section.clockMs === 0;
+      if (atMs && mayHaveMoved && table?.isSmooth) this.#onMotion?.(head >> PART_BITS, atMs);
       for (const row of changed) {
         const { view } = row;
         if (!section.build(row)) continue;
