@@ -9,7 +9,7 @@ public enum CorrectionVerdict
 {
     Apply,
 
-    /// <summary>It is a copy, is out of date, or has overtaken the rows of a call.</summary>
+    /// <summary>It is a copy, is out of date, or has overtaken the rows of a call or a touch.</summary>
     Skip,
 
     /// <summary>It is malformed, or its baseline is unknown. The server has to send another one.</summary>

@@ -51,6 +51,9 @@ internal sealed class PredictedRule(ReducerDefinition reducer, PeerId seat) : Pr
     /// </summary>
     public bool IsToldByDeletion => Arguments is TouchedRows && Deletions.Count > 0;
 
+    public bool HasChangedOwnRow() =>
+        Changes.Exists(change => change.Table.SeatOf((change.Before ?? change.After)!) == Sender);
+
     public bool HasDeleted(Table table, object row)
     {
         foreach (var deletion in Deletions)

@@ -52,7 +52,7 @@ public class PredictedSeat(PeerId id, IMotionRules motion, int inputTicks)
 
     internal List<ControlledRow> RowsBefore { get; } = [];
 
-    /// <summary>Whether a call has changed its state or its rows since its last step.</summary>
+    /// <summary>Whether a call or a replay has changed its state or its rows since its last step.</summary>
     internal bool WasMoved { get; set; }
 
     /// <summary>Moves the newest state to <see cref="Before"/>, and returns the buffer for the next state.</summary>

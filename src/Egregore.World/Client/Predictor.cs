@@ -204,6 +204,7 @@ public sealed class Predictor : ISeatRuleRunner
     public void Reconcile(PredictedSeat seat, long tick, uint lastCall, ReadOnlySpan<byte> rows)
     {
         Invariant.Check(tick <= seat.Tick);
+        var correctedTick = tick;
         var later = _calls.FindAll(call =>
             call.Sender == seat.Id && call.Request.Checksum != 0 && call.Request.Request > lastCall
         );
@@ -227,12 +228,14 @@ public sealed class Predictor : ISeatRuleRunner
         }
 
         _simulation.Avatars.Set(seat.Id, seat.Now);
+        // The server has to check what the replay's rules have done, even if the seat is at rest.
+        seat.WasMoved |= seat.RuledTick > correctedTick;
 
         long TickOf(PendingCall call) => MotionClock.Expand(call.Request.Tick, tick);
 
+        // A correction never overtakes the delta of a touch that has changed its seat.
         bool IsStillToCome(PredictedRule rule) =>
-            MotionClock.Expand(rule.Tick, tick) > tick
-            || (rule.IsToldByDeletion && seat.Rows.Exists(one => rule.HasDeleted(one.Table, one.Row)));
+            MotionClock.Expand(rule.Tick, tick) > tick || (rule.IsToldByDeletion && rule.HasChangedOwnRow());
     }
 
     /// <summary>Predicts a new call. If that moves its seat, the server gets a checksum of the result.</summary>
@@ -281,10 +284,12 @@ public sealed class Predictor : ISeatRuleRunner
         foreach (var change in Db.Changes)
         {
             if (_isRewound[change.Table.Definition.Ordinal])
-                _history.Record(change, atMs);
+                _history.Add(change);
             if (change.After is null)
                 OnRowEnded(change.Table, change.Before!);
         }
+
+        _history.EndDelta(atMs);
     }
 
     /// <summary>Stops repeating a touch whose deletion the server has made too, in whichever tick.</summary>

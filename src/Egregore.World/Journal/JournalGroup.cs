@@ -39,9 +39,6 @@ public sealed class JournalGroup
     /// <summary>The encoded size of the events and non-durable rows that wait for this group.</summary>
     internal long HeldBytes { get; set; }
 
-    /// <summary>The server time of the last change to a smoothed field, in milliseconds; 0 if there is none.</summary>
-    internal long SmoothTimeMs { get; set; }
-
     /// <summary>The events of the waiting transactions, in order.</summary>
     internal List<EmittedEvent> Events { get; } = [];
 
@@ -63,7 +60,7 @@ public sealed class JournalGroup
     {
         _length = _recordsEnd = _sharedEnd = JournalFormat.GroupHeaderBytes;
         Transactions = 0;
-        HeldBytes = SmoothTimeMs = 0;
+        HeldBytes = 0;
         Events.Clear();
         Changes.Clear();
         Steps.Clear();

@@ -5,7 +5,7 @@ namespace Egregore.World.Replication;
 /// <summary>What follows the motion state and its marks in a correction, before the rows.</summary>
 /// <param name="Serial">Counts a seat's corrections, and so orders those of one tick.</param>
 /// <param name="LastCall">The seat's last call that ran with a checksum.</param>
-/// <param name="Transaction">The last player's call that has changed the seat; 0 if there is none.</param>
+/// <param name="Transaction">The last player's call or touch that has changed the seat; 0 if there is none.</param>
 /// <param name="Baseline">The checksum of the rows on which it builds; 0 if there are none.</param>
 internal readonly record struct CorrectionHeader(byte Serial, uint LastCall, ulong Transaction, uint Baseline)
 {

@@ -14,13 +14,25 @@ internal sealed class RowHistory(Simulation simulation, Func<PeerId, int?> rowDe
 {
     private readonly ITracks?[] _byTable = new ITracks?[simulation.Db.Tables.Length];
     private readonly int _rewindMs = simulation.Db.Definition.Motion?.RewindMs ?? 0;
+    private readonly List<RowChange> _changes = [];
 
-    /// <summary>Records a change that is about to be sent, or has arrived.</summary>
-    public void Record(in RowChange change, long atMs)
+    /// <summary>Adds a change of the delta that is about to be sent, or has arrived.</summary>
+    public void Add(in RowChange change)
     {
-        var table = change.Table;
-        if (_rewindMs > 0 && table.Definition.SmoothFields.Count > 0)
-            (_byTable[table.Definition.Ordinal] ??= table.Accept(this)).Change(change, atMs);
+        if (_rewindMs == 0 || change.Table.Definition.SmoothFields.Count == 0)
+            return;
+        _changes.Add(change);
+        // A new row with the same key must not inherit its past meanwhile.
+        if (change.After is null)
+            _byTable[change.Table.Definition.Ordinal]?.Change(change, atMs: 0);
+    }
+
+    /// <summary>Records those changes. Clients draw all of them at the one time of their delta.</summary>
+    public void EndDelta(long atMs)
+    {
+        foreach (var change in _changes)
+            (_byTable[change.Table.Definition.Ordinal] ??= change.Table.Accept(this)).Change(change, atMs);
+        _changes.Clear();
     }
 
     public object SeenBy(PeerId player, Table table, object row) =>

@@ -95,7 +95,7 @@ public sealed class JournalQueue
         group.Head.CopyTo(_head);
         Invariant.Check(group.Number == NextGroup);
         NextGroup = group.Number + 1;
-        Publish(group.LastTransaction, group.Changes, group.Events, group.SmoothTimeMs);
+        Publish(group.LastTransaction, group.Changes, group.Events);
         foreach (var pending in group.Answers)
         {
             if (pending.Kind == RecordKind.Action)
@@ -231,19 +231,16 @@ public sealed class JournalQueue
     }
 
     /// <summary>Hands the committed transaction's changes and events to its group, or publishes them at once.</summary>
-    internal void Commit(long timeMs, int heldBytes)
+    internal void Commit(int heldBytes)
     {
-        var isSmoothChanged = _db.Changes.Exists(static change => change.Table.Definition.ChangesSmoothField(change));
-        var smoothTimeMs = isSmoothChanged ? timeMs : 0;
         if (NewestGroup is not { } group)
         {
-            Publish(_transactor.Transaction, _db.Changes, _transactor.Context.Events!, smoothTimeMs);
+            Publish(_transactor.Transaction, _db.Changes, _transactor.Context.Events!);
             return;
         }
         group.LastTransaction = _transactor.Transaction;
         group.Changes.AddRange(_db.Changes);
         group.Events.AddRange(_transactor.Context.Events!);
-        group.SmoothTimeMs = Math.Max(group.SmoothTimeMs, smoothTimeMs);
         group.HeldBytes += heldBytes;
     }
 
@@ -296,11 +293,11 @@ public sealed class JournalQueue
             simulation.Avatars.All.ForEach(static avatar => (avatar.IsMispredicted, avatar.EditedIn) = (true, 0));
     }
 
-    private void Publish(ulong transaction, List<RowChange> changes, List<EmittedEvent> events, long smoothTimeMs)
+    private void Publish(ulong transaction, List<RowChange> changes, List<EmittedEvent> events)
     {
         Invariant.Check(transaction >= DurableTransaction && transaction <= _transactor.Transaction);
         DurableTransaction = transaction;
-        _transactor.Replicator.Publish(changes, events, smoothTimeMs);
+        _transactor.Replicator.Publish(changes, events);
         _transactor.Zone?.Borders.Record(changes);
     }
 

@@ -66,6 +66,7 @@ public sealed class Replicator
     {
         _transactor.Shared?.Update();
         _publisher.Timeline.BeginFlush(_transactor.DurableTransaction);
+        _history.EndDelta(_publisher.Timeline.TimeMs);
         if (_events.Count > 0)
             QueueEvents();
         Invariant.Check(!_transactor.Db.IsInTransaction);
@@ -93,11 +94,11 @@ public sealed class Replicator
     internal Viewer? PredictorOf(PeerId seat) => _transactor.Sessions.Find(PredictingSessionOf(seat))?.Viewer;
 
     /// <summary>Queues changes and events that can no longer be undone, for the next flush.</summary>
-    internal void Publish(List<RowChange> changes, List<EmittedEvent> events, long smoothTimeMs)
+    internal void Publish(List<RowChange> changes, List<EmittedEvent> events)
     {
         foreach (var change in changes)
         {
-            _history.Record(change, smoothTimeMs);
+            _history.Add(change);
             _publisher.Record(change);
             if (CallChanged is not null && change.Table.Definition == _transactor.Definition.Scheduled)
                 CallChanged((ScheduledCall?)change.Before, (ScheduledCall?)change.After);

@@ -288,7 +288,8 @@ public sealed class Transactor
             Db.Reads = null;
             Shared?.End();
         }
-        Context.PlayersCall = call.Request == 0 ? null : Transaction + 1;
+        var isPredicted = call.Request != 0 || call.Arguments is TouchedRows;
+        Context.PlayersCall = isPredicted ? Transaction + 1 : null;
         if (Simulation.Recorder is { } recorder)
             recorder.Commit(call);
         else
@@ -296,7 +297,7 @@ public sealed class Transactor
         var timeMs = (call.DueMs ?? WorldTimeMs) + Simulation.LagMs;
         Replicator.OnCommitted(call, timeMs);
         var outcome = new CallOutcome(RefusalCode.None, "", Transaction) { Value = value };
-        Journal.Commit(timeMs, heldBytes);
+        Journal.Commit(heldBytes);
         return outcome;
     }
 

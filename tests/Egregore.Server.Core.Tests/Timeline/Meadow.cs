@@ -23,7 +23,8 @@ public sealed partial class Meadow : Game
         [Key, Controlled] PeerId Player,
         [Cell, Smooth] Vector2 At,
         int Berries = 0,
-        int ReloadTicks = 0
+        int ReloadTicks = 0,
+        int Wounds = 0
     )
     {
         [Radius]
@@ -37,7 +38,7 @@ public sealed partial class Meadow : Game
     [Table(Durable = false, Fast = true)]
     public partial record Target(
         [Key] int Id,
-        [Cell, Smooth] Vector2 At,
+        [Cell, Smooth, Precision(1 / 64.0)] Vector2 At,
         int Health,
         float Speed = 0,
         [Radius] float Radius = 0.2f,
@@ -130,6 +131,7 @@ public sealed partial class Meadow : Game
     private static void Bump(ReducerContext ctx, Hero hero, Target target)
     {
         Targets.Delete(target.Id);
+        Heroes.Put(hero with { Wounds = hero.Wounds + 1 });
         ctx.Emit(new Bumped(target.Id));
     }
 

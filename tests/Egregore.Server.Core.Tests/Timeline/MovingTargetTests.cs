@@ -90,6 +90,38 @@ public sealed class MovingTargetTests(ITestOutputHelper output)
             Assert.InRange(target.Last().At.X, -2 * Stride, Stride);
     }
 
+    [Theory]
+    [InlineData(0, 70)]
+    [InlineData(RewindMs, 70)]
+    [InlineData(RewindMs, 200)]
+    public void A_wound_counts_once_also_if_the_server_has_seen_it_first(int rewindMs, int latencyMs)
+    {
+        const int Count = 20;
+        var (world, ada) = Start(rewindMs, latencyMs);
+        var heroes = ada.Record<Hero, PeerId>();
+        for (var id = 0; id < Count; id++)
+        {
+            world.Call(Calls.Launch(id, new Vector2(1 + (id * 0.3f), 0), new Vector2(-0.4f, 0)));
+            world.Advance(seconds: 1.51);
+        }
+
+        Assert.Equal(Enumerable.Range(0, Count + 1), Runs(heroes.Frames.Select(frame => frame.Rows[0].Wounds)));
+    }
+
+    [Fact]
+    public void Regular_hits_on_a_row_at_rest_are_no_slow_loop_that_needs_a_longer_delay()
+    {
+        var (world, ada) = Start(RewindMs);
+        world.Call(Calls.Place(id: 1, x: 5, health: 1_000, speed: 0.5f));
+        world.Advance(seconds: 0.3);
+        world.Call(Calls.Place(id: 1, x: 10, health: 1_000, speed: 0));
+        ada.Move(new Pad(default, Fire: true));
+        world.Advance(seconds: 5);
+        ada.Smoothed<Target, int>();
+
+        Assert.InRange(ada.SmoothDelayMs, 50, 150);
+    }
+
     [Fact]
     public void A_client_cannot_make_its_touches_older_than_the_motion_allows()
     {
