@@ -6,7 +6,10 @@ namespace Egregore.World;
 /// <summary>Writes a snapshot part: little-endian integers, length-prefixed strings and raw bytes.</summary>
 internal sealed class PartWriter
 {
-    private byte[] _bytes = new byte[4 * 1024];
+    private const int CapacityMin = 4 * 1024;
+
+    // A world has many writers, and most games use few of them.
+    private byte[] _bytes = [];
 
     public int Length { get; private set; }
 
@@ -48,9 +51,7 @@ internal sealed class PartWriter
     public Span<byte> GetSpan(int size)
     {
         if (Length + size > _bytes.Length)
-        {
-            Array.Resize(ref _bytes, Math.Max(_bytes.Length * 2, Length + size));
-        }
+            Array.Resize(ref _bytes, Math.Max(CapacityMin, Math.Max(_bytes.Length * 2, Length + size)));
         return _bytes.AsSpan(Length, size);
     }
 
