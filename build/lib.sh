@@ -51,6 +51,7 @@ need_debian() {
     [ -x /usr/sbin/nft ] || missing+=(nftables)
     [ -x /usr/sbin/ip ] || missing+=(iproute2)
     # The benchmarks that ./soak starts.
+    [ -e /usr/include/openssl/evp.h ] || missing+=(libssl-dev)
     command -v redis-server >/dev/null || missing+=(redis-server)
     [ -e /usr/share/dict/american-english-large ] || missing+=(wamerican-large)
   fi

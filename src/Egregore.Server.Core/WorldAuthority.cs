@@ -301,6 +301,9 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     private void CountTick(double ms)
     {
         ServerMeter.TickMs.Record(ms);
+        ServerMeter.TickLatencyMs.Record(Loop.Clock.LateMs + ms);
+        if (Loop.Clock.JustSkipped > 0)
+            ServerMeter.TicksSkipped.Add(Loop.Clock.JustSkipped);
         _parts.Meter.TickDone(ms);
         _parts.Statistics?.TickDone();
         _parts.Load.TickDone();

@@ -71,14 +71,28 @@ public sealed class BenchCommandTests
         Assert.All(lines.Values, line => Assert.InRange(line.Value!.Value, 1_000, 40_000));
     }
 
-    [Fact]
+    [Theory]
     [Trait("Suite", "Soak")]
-    public async Task The_area_world_serves_a_crowd_on_both_servers()
+    [InlineData("football", "load.football_rooms")]
+    [InlineData("rpg", "load.rpg_players")]
+    [InlineData("amoeba", "load.amoeba_players")]
+    [InlineData("colyseus", "load.colyseus_crowd_players")]
+    public async Task The_area_load_serves_all_its_clients(string part, string line)
     {
-        var crowd = (await RunQuicklyAsync("world", "--part", "crowd"))["world.crowd_players"];
+        var lines = await RunQuicklyAsync("load", "--part", part);
 
         // So short a warm-up may leave ticks late. That verdict comes only after all other checks have passed.
-        Assert.Matches("; 100: (on time|ticks were late).* Colyseus: 100: (on time|ticks were late)", crowd.Note);
+        Assert.Matches(@"\d: (on time|ticks were late) ", lines[line].Note);
+    }
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public async Task A_server_that_is_killed_under_load_has_lost_no_acknowledged_transfer()
+    {
+        var lines = await RunQuicklyAsync("load", "--part", "transfers");
+
+        Assert.InRange(lines["load.transfers"].Value!.Value, 1_000, double.MaxValue);
+        Assert.Equal(0, lines["load.transfers_lost"].Value);
     }
 
     [Theory]
@@ -94,15 +108,6 @@ public sealed class BenchCommandTests
         Assert.All(lines.Values, line => Assert.True(line is { Value: > 0, PeerValue: > 0 }, line.ToString()));
         // One byte per second is 3.6 MB in 1,000 hours.
         Assert.Equal((egress.Value!.Value * 0.0036 * 0.09) + cpu.Value!.Value, bill.Value!.Value, tolerance: 0.01);
-    }
-
-    [Fact]
-    [Trait("Suite", "Soak")]
-    public async Task The_area_play_counts_the_rooms_of_a_core()
-    {
-        var rooms = (await RunQuicklyAsync("play", "--part", "rooms"))["play.football_rooms"];
-
-        Assert.True(rooms.Value > 0, rooms.ToString());
     }
 
     [Fact]

@@ -24,6 +24,9 @@ internal sealed class TickClock(int rateHz, TimeProvider time, bool followsMotio
     /// <summary>The number of ticks skipped since startup, excluding idle ticks.</summary>
     public long Skipped { get; private set; }
 
+    /// <summary>How many of those were skipped right before the last tick.</summary>
+    public long JustSkipped { get; private set; }
+
     /// <summary>How late the last tick began, in milliseconds. Idle time does not count.</summary>
     public double LateMs { get; private set; }
 
@@ -47,7 +50,8 @@ internal sealed class TickClock(int rateHz, TimeProvider time, bool followsMotio
     {
         LateMs = Math.Max(0, time.GetElapsedTime(_due + (SkippableTicks * _period)).TotalMilliseconds);
         var late = (time.GetTimestamp() - _due) / _period;
-        Skipped += Math.Max(0, late - SkippableTicks);
+        JustSkipped = Math.Max(0, late - SkippableTicks);
+        Skipped += JustSkipped;
         SkippableTicks = 0;
         Tick += 1 + late;
         _due = followsMotion ? NextMotionTick() : _due + ((1 + late) * _period);

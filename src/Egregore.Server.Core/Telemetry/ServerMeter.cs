@@ -92,6 +92,16 @@ internal static class ServerMeter
         "ms",
         "Processing time of one world tick"
     );
+    public static readonly Histogram<double> TickLatencyMs = Meter.CreateHistogram<double>(
+        "egregore.tick.latency",
+        "ms",
+        "Time from when a tick was due until it was done; above the tick's period, it was late"
+    );
+    public static readonly Counter<long> TicksSkipped = Meter.CreateCounter<long>(
+        "egregore.tick.skipped",
+        "{tick}",
+        "Ticks that sent nothing, because the next one was already due"
+    );
     public static readonly Histogram<double> CommitMs = Meter.CreateHistogram<double>(
         "egregore.journal.commit",
         "ms",

@@ -26,15 +26,19 @@ internal sealed class BenchCommand : Command
     };
     private readonly Option<bool> _quick = new("--quick")
     {
-        Description = "cluster, frames, lines, net, phone, play, world: a short run, which only shows that it works",
+        Description = "cluster, frames, lines, load, net, phone, play, world: a short run, which only shows that it works",
     };
     private readonly Option<string?> _part = new("--part")
     {
         Description =
-            "Measure only one part. play: football, skirmish, scramble, rts, rooms, chromium or resimulate; cluster: "
-            + "accounts, commits or worlds; world: rpg, thin, rts, mesh or crowd; hosts: match, bill or download; "
+            "Measure only one part. play: football, skirmish, scramble, rts, chromium or resimulate; cluster: "
+            + "accounts, commits or worlds; world: rpg, thin, rts, mesh or rows; hosts: match, bill or download; "
             + "lines: football, outcome, skirmish or scramble; phone: football, skirmish or scramble; "
-            + "frames: swarm, samples, amoeba or sight",
+            + "frames: swarm, samples, amoeba or sight; load: football, rpg, crowd, amoeba, transfers or colyseus",
+    };
+    private readonly Option<int?> _load = new("--load")
+    {
+        Description = "load: measure this many rooms or players, instead of searching for the limit",
     };
     private readonly Option<string?> _ratings = new("--ratings")
     {
@@ -67,6 +71,7 @@ internal sealed class BenchCommand : Command
         Add(_check);
         Add(_quick);
         Add(_part);
+        Add(_load);
         Add(_ratings);
         Add(_folds);
         Add(_before);
@@ -88,6 +93,7 @@ internal sealed class BenchCommand : Command
                 Repeats = Math.Clamp(result.GetValue(_repeats), 1, 100),
                 IsQuick = result.GetValue(_quick),
                 Part = result.GetValue(_part),
+                Load = result.GetValue(_load) is { } load ? Math.Max(1, load) : null,
                 RatingsFile = result.GetValue(_ratings),
                 FoldsDirectory = result.GetValue(_folds),
                 BeforeDirectory = result.GetValue(_before),

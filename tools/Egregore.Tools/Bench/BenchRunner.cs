@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Egregore.Tools.Bench.Durability;
 using Egregore.Tools.Bench.Games;
 using Egregore.Tools.Bench.Net;
 using Egregore.Tools.Bench.Nodes;
@@ -47,6 +46,7 @@ public sealed class BenchRunner
             new KernelsArea(),
             new LedgerArea(),
             new Lines.LinesArea(),
+            new Load.LoadArea(),
             new NetArea(),
             new NpcsArea(),
             new Phones.PhoneArea(),
@@ -55,7 +55,6 @@ public sealed class BenchRunner
             new PreferencesArea(),
             new RoomsArea(),
             new TabArea(),
-            new TransactorArea(),
             new WireArea(),
             new WorkArea(),
         ]);

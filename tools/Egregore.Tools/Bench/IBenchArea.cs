@@ -44,6 +44,9 @@ public sealed record BenchContext(string PeersDirectory, Action<string> Log)
         : Enum.TryParse<T>(Part, ignoreCase: true, out var only) ? [only]
         : throw new BenchException($"--part must be one of {string.Join(", ", Enum.GetNames<T>()).ToLowerInvariant()}");
 
+    /// <summary>The rooms or players with which <c>load</c> measures; null to search for the limit.</summary>
+    public int? Load { get; init; }
+
     /// <summary>The folder with the samples as another version has published them; null: none.</summary>
     public string? BeforeDirectory { get; init; }
 

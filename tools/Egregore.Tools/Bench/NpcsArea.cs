@@ -27,24 +27,22 @@ public sealed class NpcsArea : IBenchArea
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
-        List<Cost> fast = [],
-            alone = [],
+        List<Cost> alone = [],
             helped = [];
         // A thread can hold on to the world of an earlier run, so the heap is compared with that before all runs.
         var bytesBefore = GC.GetTotalMemory(forceFullCollection: true);
         // The first round compiles the code.
         for (var round = 0; round <= context.Repeats; round++)
         {
-            fast.Add(await Task.Run(() => Run(thinkMs: 50, hosts: 0), cancellation).ConfigureAwait(false));
-            alone.Add(Run(thinkMs: null, hosts: 0));
-            helped.Add(Run(thinkMs: null, Hosts));
+            alone.Add(await Task.Run(() => Run(hosts: 0), cancellation).ConfigureAwait(false));
+            helped.Add(Run(Hosts));
         }
 
         yield return Measure.Alone(
             "npcs.per_core",
             "NPCs",
-            Of(fast, cost => cost.Npcs / cost.Cores),
-            "of the arena's village that move and think at 20 Hz, with their paths and calls"
+            Of(alone, cost => cost.Npcs / cost.Cores),
+            "of the arena's village that move at 20 Hz and think as in the sample, with their paths and calls"
         );
         yield return Measure.Alone(
             "npcs.memory_kb",
@@ -68,9 +66,9 @@ public sealed class NpcsArea : IBenchArea
         static Figure Of(List<Cost> rounds, Func<Cost, double> figure) => Figure.Of(rounds.Skip(1).Select(figure));
     }
 
-    private static Cost Run(int? thinkMs, int hosts)
+    private static Cost Run(int hosts)
     {
-        var town = Town.OfVillage(thinkMs);
+        var town = Town.OfVillage();
         for (var i = 0; i < hosts; i++)
             town.AddHost();
         town.Advance(WarmUpSeconds);

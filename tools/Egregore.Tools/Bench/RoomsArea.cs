@@ -5,10 +5,8 @@ using System.Text.Json;
 namespace Egregore.Tools.Bench;
 
 /// <summary>
-/// <c>rooms.cpu</c> and <c>rooms.memory</c>: one process's cost for 100 rooms of 8 players who walk at 20 Hz and see
-/// each other, compared with Colyseus with the same rows. The two alternate in the same run, and the clients run in a
-/// separate process. <c>rooms.cpu</c> is scaled to 20 messages a second for each client, since a busy Colyseus skips
-/// some. Ours runs every tick, but sends only what clients cannot predict, so <c>rooms.cpu_used</c> is not scaled.
+/// One process's CPU time and memory for 100 rooms of 8 players who walk at 20 Hz and see each other, compared with
+/// Colyseus with the same rows. The clients run in a separate process.
 /// </summary>
 public sealed class RoomsArea : IBenchArea
 {
@@ -23,10 +21,7 @@ public sealed class RoomsArea : IBenchArea
 
     private sealed record ClientsLine(int Live, double Neighbours, double MessagesInPerSecond);
 
-    private sealed record Window(double UsedCpu, double Megabytes, double Messages, double Others)
-    {
-        public double Cpu => UsedCpu * Players * RateHz / Messages;
-    }
+    private sealed record Window(double UsedCpu, double Megabytes, double Messages, double Others);
 
     /// <inheritdoc/>
     public string Name => "rooms";
@@ -49,20 +44,12 @@ public sealed class RoomsArea : IBenchArea
             $"{Rooms} rooms of {RoomPlayers} players at {RateHz} Hz; {Describe(ours)} and {Describe(theirs)}; "
             + "Colyseus on its ws transport without compression and without views";
         yield return Measure.LessIsBetter(
-            "rooms.cpu",
-            "CPU s/s",
-            Figure.Of(ours.Select(window => window.Cpu)),
-            peer,
-            Figure.Of(theirs.Select(window => window.Cpu)),
-            note
-        );
-        yield return Measure.LessIsBetter(
             "rooms.cpu_used",
             "CPU s/s",
             Figure.Of(ours.Select(window => window.UsedCpu)),
             peer,
             Figure.Of(theirs.Select(window => window.UsedCpu)),
-            "the same without scaling to 20 messages a second for each client"
+            note
         );
         yield return Measure.LessIsBetter(
             "rooms.memory",

@@ -1,7 +1,8 @@
-// The baseline for world.rpg_players and world.crowd_players, and the twin of CrowdProgram.cs. `crowd LAIRS` serves a
+// The peer of load.rpg_players and load.crowd_players, and the twin of LoadProgram.cs. `crowd LAIRS PEM_FILE` serves a
 // plain Orchard: heroes walk and dash, monsters roam, and heroes strike those in reach. It has no walls, paths, loot,
 // names or storage. `probe URL` is a real client. Both answer each line of their input with JSON.
-import { createServer } from 'node:http';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:https';
 import { createInterface } from 'node:readline';
 import { Room, Server } from '@colyseus/core';
 import { Encoder, schema, StateView, t } from '@colyseus/schema';
@@ -28,8 +29,10 @@ const Fighter = schema(
 );
 const State = schema({ fighters: t.map(Fighter).view() }, 'State');
 const distance = (from, to) => Math.sqrt((from.x - to.x) ** 2 + (from.y - to.y) ** 2);
-const [role, argument] = process.argv.slice(2);
-const tickMs = [];
+const [role, argument, pemFile] = process.argv.slice(2);
+// A histogram like Durations.cs.
+const [BUCKETS_PER_MS, MS_MAX] = [10, 1000];
+const ticks = new Int32Array(MS_MAX * BUCKETS_PER_MS + 1);
 
 class Valley extends Room {
   // Each tick sends its own patch, so that the two are timed together.
@@ -68,7 +71,7 @@ class Valley extends Room {
     const startMs = performance.now();
     this.step();
     this.broadcastPatch();
-    do tickMs.push(performance.now() - dueMs);
+    do ticks[Math.floor(Math.min(Math.max(0, performance.now() - dueMs), MS_MAX) * BUCKETS_PER_MS)]++;
     while ((dueMs += TICK_MS) <= startMs);
     setTimeout(() => this.run(dueMs), Math.max(0, dueMs - performance.now()));
   }
@@ -137,13 +140,18 @@ function approach(body, goal, tiles) {
 
 async function serve() {
   Encoder.BUFFER_SIZE = 4 << 20;
-  const http = createServer();
+  const pem = readFileSync(pemFile);
+  const http = createServer({ cert: pem, key: pem });
   const transport = new WebSocketTransport({ server: http, perMessageDeflate: false });
   const server = new Server({ greet: false, transport });
   server.define('valley', Valley);
   await server.listen(0, '127.0.0.1');
   console.log(`listening ${http.address().port}`);
-  return () => ({ PeriodMs: TICK_MS, TickMs: tickMs.splice(0), CompilerMs: 0 });
+  return () => {
+    const report = { Ticks: { Counts: [...ticks] } };
+    ticks.fill(0);
+    return report;
+  };
 }
 
 async function probe() {

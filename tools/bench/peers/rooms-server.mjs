@@ -1,5 +1,5 @@
-// The peer of rooms.cpu and rooms.memory: Colyseus with small rooms, in which everybody sees everybody, without the
-// views that large ones need. Prints "ready PORT". With PAGE set, it serves a page, too.
+// The peer of rooms.cpu_used and rooms.memory: Colyseus with small rooms, in which everybody sees everybody, without
+// the views that large ones need. Prints "ready PORT". With PAGE set, it serves a page, too.
 import { createServer } from 'node:http';
 import { Server, Room } from '@colyseus/core';
 import { WebSocketTransport } from '@colyseus/ws-transport';

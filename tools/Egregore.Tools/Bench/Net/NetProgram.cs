@@ -6,8 +6,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Egregore.Tools.Bench.Net;
 
 /// <summary>
-/// The processes that the areas <c>net</c>, <c>play</c>, <c>world</c> and <c>cluster</c> start. Each writes a line when
-/// it is ready. Most answer each line of their input with a line of JSON, and exit when their input closes.
+/// The processes of the areas <c>net</c>, <c>play</c>, <c>world</c>, <c>load</c> and <c>cluster</c>. Each writes
+/// a line when it is ready. Most answer each line of their input with a line of JSON, and exit when their input closes.
 /// </summary>
 public static class NetProgram
 {
@@ -27,8 +27,8 @@ public static class NetProgram
             ["bots", var setup] => Bot.PlayAsync(Setup.Parse(setup)),
             ["world", var setup, var data] => Worlds.WorldSetup.Parse(setup).ServeAsync(data),
             ["adventurers", var setup] => Worlds.WorldSetup.Parse(setup).PlayAsync(),
-            ["crowd", var data] => Worlds.CrowdProgram.ServeAsync(data),
-            ["probe", var url] => Worlds.CrowdProgram.ProbeAsync(url),
+            ["load", var game, var data] => Load.LoadProgram.ServeAsync(game, data),
+            ["probe", var url] => Load.LoadProgram.ProbeAsync(url),
             ["accounts", var database, var data] => Nodes.AccountLoads.ServeAsync(database, data),
             _ => throw new ArgumentException("There is no such process.", nameof(arguments)),
         };

@@ -49,11 +49,11 @@ internal sealed record Bill(double Bytes, double CpuMs, string Note)
             var note =
                 $"per player and second, over {seconds:0} s: {bytes:0} bytes ({tcpBytes:0} over TCP) "
                 + $"in {packets:0.#} packets, {cpuMs:0.00} ms of CPU, {string.Join(", ", counts)}; "
-                + $"{to.Bots.Connected} of {setup.Rooms * setup.Players} players kept their links";
+                + $"{to.Bots.Connected} of {setup.Players} players kept their links";
             context.Log($"{setup}: {note}");
             return new Bill(bytes, cpuMs, note);
 
-            double Rate(double amount) => amount / seconds / setup.Rooms / setup.Players;
+            double Rate(double amount) => amount / seconds / setup.Players;
 
             async Task<(BotReport Bots, double CpuSeconds, Egress Sent, long Stamp)> ReadAfterAsync(int delayMs)
             {

@@ -41,13 +41,13 @@ internal abstract class Bot(IBotClient client, int seed)
     {
         Console.WriteLine("waiting");
         Console.ReadLine();
-        var count = setup.Rooms * setup.Players;
+        var count = setup.Players;
         var (bots, isConnected) = (new Action?[count], new bool[count]);
         // Bots that have joined must keep running while the others join.
         var frames = Frames.RunAsync(count, index => bots[index]?.Invoke(), CancellationToken.None);
         foreach (var index in Enumerable.Range(0, count))
         {
-            var client = await setup.JoinAsync(index).ConfigureAwait(false);
+            var client = await setup.JoinAsync().ConfigureAwait(false);
             client.ClientCore.Rollback?.Replica.Differed = _ => Count("wrong checksums");
             bots[index] =
                 setup.CreateBot(new NativeBotClient(client), index).FrameOn(client)

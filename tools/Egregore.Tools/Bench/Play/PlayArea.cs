@@ -9,7 +9,6 @@ namespace Egregore.Tools.Bench.Play;
 public sealed class PlayArea : IBenchArea
 {
     private const string Peer = "a central server";
-    private const int Rooms = 4;
 
     /// <inheritdoc/>
     public string Name => "play";
@@ -33,7 +32,6 @@ public sealed class PlayArea : IBenchArea
         {
             var measures = part switch
             {
-                PlayPart.Rooms => RoomsAsync(context, cancellation),
                 PlayPart.Chromium => LatencyAsync(context, new Setup(part), cancellation),
                 PlayPart.Resimulate => Resimulation.RunAsync(context, cancellation),
                 _ => CostAsync(context, new Setup(part), cancellation),
@@ -72,17 +70,6 @@ public sealed class PlayArea : IBenchArea
         yield return Measure.LessIsBetter($"{name}_bill", Bill.Unit, ours.Dollars, Peer, peer.Dollars, note);
 
         Task<Bill> MeasureAsync(Setup one) => Bill.MeasureAsync(context, one, cancellation);
-    }
-
-    private static async IAsyncEnumerable<Measure> RoomsAsync(
-        BenchContext context,
-        [EnumeratorCancellation] CancellationToken cancellation
-    )
-    {
-        var setup = new Setup(PlayPart.Football) { IsRated = true, Rooms = Rooms };
-        var bill = await Bill.MeasureAsync(context, setup, cancellation).ConfigureAwait(false);
-        var note = $"extrapolated from {Rooms} rooms without links; {bill.Note}";
-        yield return Measure.Alone("play.football_rooms", "rooms/core", 1_000 / (bill.CpuMs * setup.Players), note);
     }
 
     private static async IAsyncEnumerable<Measure> LatencyAsync(

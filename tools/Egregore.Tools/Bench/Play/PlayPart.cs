@@ -15,9 +15,6 @@ public enum PlayPart
     /// <summary>The cost of the strategy game.</summary>
     Rts,
 
-    /// <summary>How many rated rooms of Football a core holds.</summary>
-    Rooms,
-
     /// <summary>The latency of a kick, between pages.</summary>
     Chromium,
 

@@ -35,8 +35,6 @@ internal sealed record Setup(PlayPart Part)
 
     public bool HasSticks { get; init; }
 
-    public int Rooms { get; init; } = 1;
-
     internal int Players => Part is PlayPart.Football or PlayPart.Skirmish or PlayPart.Scramble ? 8 : 2;
 
     internal bool IsCentral => SnapshotHz is not null;
@@ -107,10 +105,7 @@ internal sealed record Setup(PlayPart Part)
                     BenchContext.FindPeers(AppContext.BaseDirectory)
                 )
                 : "";
-        var options = Apply(OptionsOf(game, LossyLink.Url, data, pages)) with
-        {
-            ConnectionsPerAddressMax = 2 * Rooms * game.PlayersMax,
-        };
+        var options = Apply(OptionsOf(game, LossyLink.Url, data, pages));
         await using var server = await EgregoreServer.StartAsync(game, options).ConfigureAwait(false);
         NetProgram.Answer("listening", CpuSeconds);
     }
@@ -128,12 +123,8 @@ internal sealed record Setup(PlayPart Part)
         return options with { DirectLinks = false, TickRateHz = rateHz, Interest = interest };
     }
 
-    public Task<GameClient> JoinAsync(int index) =>
-        GameClient.JoinAsync(
-            new Uri(LossyLink.Url),
-            CreateGame(),
-            new() { Room = Rooms > 1 ? $"room{index / Players}" : null, LinkWithStrangers = true }
-        );
+    public Task<GameClient> JoinAsync() =>
+        GameClient.JoinAsync(new Uri(LossyLink.Url), CreateGame(), new() { LinkWithStrangers = true });
 
     /// <summary>Whether a player has its datagram channel, and every direct link that it can have.</summary>
     public bool IsConnected(GameClient client) =>

@@ -1,6 +1,5 @@
 using Egregore.Internal;
 using Egregore.Tasks;
-using Egregore.Tools.Bench.Durability;
 using Egregore.World;
 using VoxelArena;
 
@@ -27,7 +26,7 @@ internal static class VillageTrips
         var transactor = new Transactor(
             WorldDefinition.Of(new VoxelArenaGame()),
             new TransactorOptions(),
-            new TransactorArea.NullOutput()
+            new NullOutput()
         );
         if (transactor.Run(VillageLife.Calls.FoundVillage(), sender: default, nowMs: 1).Text is { Length: > 0 } refusal)
         {
@@ -74,4 +73,12 @@ internal static class VillageTrips
 
     private static (int, int) CellOf(Position at) =>
         ((int)Math.Floor(at.X) + (Side / 2), (int)Math.Floor(at.Z) + (Side / 2));
+
+    private sealed class NullOutput : ITransactorOutput
+    {
+        public void Send(ulong session, Protocol.Kind kind, ReadOnlySpan<byte> payload) { }
+
+        public void ReducerFailed(string reducer, Exception exception) =>
+            throw new InvalidOperationException(reducer, exception);
+    }
 }

@@ -18,12 +18,6 @@ public enum WorldPart
     /// <summary>What direct links cost and save.</summary>
     Mesh,
 
-    /// <summary>How many players of Orchard one core serves, spread over its valley. It needs no root.</summary>
-    Spread,
-
-    /// <summary>The same in one place.</summary>
-    Crowd,
-
     /// <summary>CoinRush with controlled rows, against its packed bodies. It needs no root.</summary>
     Rows,
 }
@@ -41,7 +35,7 @@ public sealed class WorldArea : IBenchArea
         new(
             "the traffic of an RPG and a strategy game, against Colyseus",
             "Linux, root, ip, Node, built pages",
-            Seconds: 900
+            Seconds: 420
         );
 
     /// <inheritdoc/>
@@ -50,7 +44,7 @@ public sealed class WorldArea : IBenchArea
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
-        if (context.Parts<WorldPart>() is not [WorldPart.Rows or WorldPart.Spread or WorldPart.Crowd])
+        if (context.Parts<WorldPart>() is not [WorldPart.Rows])
             await LossyLink.RequireAsync(cancellation).ConfigureAwait(false);
         var (rpg, rts) = (new WorldSetup(IsRts: false, context.IsQuick ? 10 : 100), new WorldSetup(IsRts: true, 2));
         foreach (var part in context.Parts<WorldPart>())
@@ -68,9 +62,6 @@ public sealed class WorldArea : IBenchArea
                 case WorldPart.Thin:
                     yield return await BytesAsync("world.rpg_thin_bytes", rpg with { IsThin = true })
                         .ConfigureAwait(false);
-                    break;
-                case WorldPart.Spread or WorldPart.Crowd:
-                    yield return await PlayerLimit.CompareAsync(context, part == WorldPart.Crowd, cancellation);
                     break;
                 case WorldPart.Rts:
                     yield return await BytesAsync("world.rts_bytes", rts).ConfigureAwait(false);

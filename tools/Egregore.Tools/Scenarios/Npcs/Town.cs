@@ -45,10 +45,7 @@ public sealed class Town : IServiceProvider
     private NpcsModule Module => field ??= NpcsModule.Of(World.World(null).Transactor.Definition);
 
     /// <summary>The arena's village at 02:00, with 111 times its nine inhabitants, and a raid of six.</summary>
-    /// <param name="thinkMs">
-    /// Replaces the time between two thoughts of every kind. Null keeps the arena's values.
-    /// </param>
-    public static Town OfVillage(int? thinkMs)
+    public static Town OfVillage()
     {
         var town = new Town(() => new VoxelArenaGame(), seed: 1, new WorkOptions());
         // Only players attract a raid. They leave, because their clients would use this process's time.
@@ -58,8 +55,6 @@ public sealed class Town : IServiceProvider
         town.World.AdvanceUntil(() => town.World.Rows<Fighting.Creature>().Count > 0);
         players.ForEach(player => player.Leave());
         town.World.Call(VillageLife.Calls.CrowdVillage(times: 110));
-        foreach (var kind in town.Module.Kinds)
-            typeof(NpcKind).GetProperty(nameof(kind.ThinkMs))!.SetValue(kind, thinkMs ?? kind.ThinkMs);
         return town;
     }
 

@@ -1,0 +1,166 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using System.Runtime.Versioning;
+using System.Security.Authentication;
+
+namespace Egregore.Tools.Bench.Load;
+
+/// <summary>A running server, and a crowd of light clients that can grow and shrink.</summary>
+[SupportedOSPlatform("linux")]
+internal sealed class LoadRun(
+    BenchContext context,
+    Scenario scenario,
+    LoadedServer server,
+    LightCrowd crowd,
+    CancellationToken cancellation
+)
+{
+    public const int ClientsMax = 8_000;
+
+    /// <summary>A result holds for this long.</summary>
+    public const int ResultSeconds = 60;
+
+    private const int RampSeconds = 10;
+    private const int PollSeconds = 5;
+    private const int SettleSecondsMax = 40;
+    private const int QuietCompilerMs = 20;
+    private const int JoinsAtOnce = 8;
+    private const int ReadyMsMax = 10_000;
+
+    // A player who has dropped stays in its world for five seconds.
+    private const int DepartureSeconds = 6;
+
+    private const double RampCpu = 0.9;
+    private const double Growth = 1.08;
+
+    /// <summary>
+    /// Raises the load in short steps until two in a row fail. From the last good one, it then lowers the load until a
+    /// step holds for a whole minute. Returns that step, or the last that has failed.
+    /// </summary>
+    public async Task<LimitStep> FindLimitAsync()
+    {
+        List<LimitStep> ramp = [await MeasureAsync(scenario.FirstLoad, RampSeconds)];
+        while (ramp is not [.., { Problem: not null }, { Problem: not null }] && Above(ramp[^1]) is { } next)
+            ramp.Add(await MeasureAsync(next, RampSeconds));
+        var step = await MeasureAsync(ramp.FindLast(one => one.Problem is null)?.Load ?? ramp[0].Load, ResultSeconds);
+        while (step.Problem is not null && step.Load > scenario.FirstLoad)
+            step = await MeasureAsync((int)(step.Load / Growth), ResultSeconds);
+        return step;
+    }
+
+    /// <summary>Measures one load. It ends early once too many ticks have been late.</summary>
+    public async Task<LimitStep> MeasureAsync(int load, int seconds)
+    {
+        await ResizeAsync(load * scenario.ClientsPerLoad);
+        await SettleAsync();
+        await scenario.BeginStepAsync(cancellation);
+        var first = await server.ReportAsync(cancellation);
+        var (startMs, started, from) = (LightCrowd.NowMs, Stopwatch.GetTimestamp(), Count());
+        var lateMax = LimitStep.LateShareMax * seconds * scenario.TickRateHz * scenario.WorldsAt(load);
+        var periodMs = 1_000.0 / scenario.TickRateHz;
+        var ticks = new Durations();
+        var last = first;
+        for (var passed = 0; passed < seconds; passed += PollSeconds)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(PollSeconds), cancellation);
+            last = await server.ReportAsync(cancellation);
+            ticks.Add(last.Ticks);
+            if (seconds == ResultSeconds && scenario.StopsWhenLate && ticks.CountAbove(periodMs) > lateMax)
+                break;
+        }
+
+        var (elapsed, to) = (Stopwatch.GetElapsedTime(started).TotalSeconds, Count());
+        var step = new LimitStep(load, elapsed, ticks, periodMs)
+        {
+            Cpu = ((to.Server - from.Server) / elapsed, (to.Clients - from.Clients) / elapsed),
+            MissedFrames = (to.Missed - from.Missed) / elapsed,
+            Complaint = FindUnserved(load, startMs) ?? await scenario.CheckStepAsync(cancellation),
+            Traffic = to.Traffic - from.Traffic,
+            Answers = to.Answers - from.Answers,
+            Garbage = (
+                last.AllocatedBytes - first.AllocatedBytes,
+                last.Collections - first.Collections,
+                last.PausedMs - first.PausedMs
+            ),
+        };
+        context.Log($"{scenario.Title}, {step}");
+        return step;
+    }
+
+    /// <summary>The steps shrink as the core fills.</summary>
+    private int? Above(LimitStep step)
+    {
+        var load = (int)Math.Ceiling(step.Load * Math.Clamp(Math.Sqrt(RampCpu / step.Cpu.Server), Growth, 2));
+        return load * scenario.ClientsPerLoad <= ClientsMax ? load : null;
+    }
+
+    private async Task ResizeAsync(int clients)
+    {
+        if (crowd.Count > clients)
+        {
+            while (crowd.Count > clients)
+                crowd.RemoveLast();
+            await Task.Delay(TimeSpan.FromSeconds(DepartureSeconds), cancellation);
+        }
+
+        // A few at a time, so that the joins do not overload the server.
+        foreach (var indexes in Enumerable.Range(crowd.Count, clients - crowd.Count).Chunk(JoinsAtOnce))
+        {
+            var joined = (await Task.WhenAll(indexes.Select(TryJoinAsync))).OfType<LightClient>().ToList();
+            joined.ForEach(crowd.Add);
+            var untilMs = LightCrowd.NowMs + ReadyMsMax;
+            while (!joined.TrueForAll(client => client.IsReady) && LightCrowd.NowMs < untilMs)
+                await Task.Delay(5, cancellation);
+            // The step counts the missing ones as not served.
+            if (joined.Count(client => client.IsReady) < indexes.Length)
+                return;
+        }
+    }
+
+    private async Task<LightClient?> TryJoinAsync(int index)
+    {
+        try
+        {
+            return await scenario.JoinAsync(server, index, cancellation);
+        }
+        catch (Exception e) when (e is HttpRequestException or SocketException or IOException or AuthenticationException)
+        {
+            context.Log($"A client could not join: {e.Message}");
+            return null;
+        }
+    }
+
+    /// <summary>Waits until the compiler is done.</summary>
+    private async Task SettleAsync()
+    {
+        var before = await server.ReportAsync(cancellation);
+        for (var second = 0; second < context.Scaled(SettleSecondsMax); second++)
+        {
+            await Task.Delay(1_000, cancellation);
+            var report = await server.ReportAsync(cancellation);
+            if (second > 0 && report.CompilerMs - before.CompilerMs < QuietCompilerMs)
+                return;
+            before = report;
+        }
+    }
+
+    private string? FindUnserved(int load, long sinceMs) =>
+        crowd.Inspect(clients =>
+        {
+            var served = clients.Count(one => one.Socket.IsOpen && one.IsReady && one.ServedMs >= sinceMs);
+            var refusal = clients.Select(one => one.Refusal).LastOrDefault(text => text is not null);
+            var unserved = (load * scenario.ClientsPerLoad) - served;
+            return unserved > 0 ? $"{unserved} clients were not served ({refusal ?? "none was refused"})" : null;
+        });
+
+    private (double Server, double Clients, double Missed, Traffic Traffic, long Answers) Count() =>
+        crowd.Inspect(clients =>
+            (
+                server.Process.CpuSeconds(),
+                crowd.CpuSeconds,
+                crowd.MissedSeconds,
+                clients.Aggregate(default(Traffic), (sum, one) => sum + one.Traffic),
+                clients.Sum(one => one.Answers)
+            )
+        );
+}
