@@ -45,6 +45,8 @@ internal sealed record AuthorityServices(
     /// <summary>Whether the server runs on a player's device.</summary>
     public bool IsHostedByPlayer { get; init; }
 
+    public WaitingDatagrams Datagrams { get; } = new();
+
     public RelayMonitor Relays { get; } = new();
 
     public ActivityBuffer Activity { get; } = new();

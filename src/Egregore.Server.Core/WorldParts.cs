@@ -241,6 +241,7 @@ internal sealed class WorldParts
             Ticks = new TickRunner(
                 settings,
                 transactor,
+                services.Datagrams,
                 Queue,
                 motion.Stepped,
                 HeldCalls,

@@ -37,6 +37,9 @@ public sealed record TestWorldOptions
 
     /// <summary>Whether the main world builds the console's reports, as on a real server.</summary>
     internal bool HasStatistics { get; init; }
+
+    /// <summary>How long datagrams wait in the server's socket, as under load.</summary>
+    internal int DatagramDelayMs { get; init; }
 }
 
 /// <summary>

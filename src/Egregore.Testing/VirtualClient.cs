@@ -95,7 +95,10 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
             return;
         }
 
-        Connection = new VirtualConnection(endpoint, this, address, test.Clock, test.Random) { Traffic = Traffic };
+        Connection = new VirtualConnection(endpoint, server.Port, this, address, test.Clock, test.Random)
+        {
+            Traffic = Traffic,
+        };
         ClientCore.ServerOpened(_ticket ?? server.Services.Tickets.IssueFor(key.Peer), NowMs);
         _ticket = null;
         Flush();

@@ -24,12 +24,14 @@ internal sealed class VirtualConnection : MemoryConnection
     // SCTP's acknowledgement, which most of the server's packets carry.
     private const int SackBytes = 16;
 
+    private readonly VirtualPort _port;
     private readonly IVirtualClient _client;
     private readonly VirtualChannel _up;
     private readonly VirtualChannel _down;
 
     public VirtualConnection(
         IConnectionTransport host,
+        VirtualPort port,
         IVirtualClient client,
         string address,
         VirtualClock clock,
@@ -37,6 +39,7 @@ internal sealed class VirtualConnection : MemoryConnection
     )
         : base(host, address)
     {
+        _port = port;
         _client = client;
         (_up, _down) = (new VirtualChannel(clock, random, isToServer: true), new VirtualChannel(clock, random));
         Open();
@@ -61,7 +64,7 @@ internal sealed class VirtualConnection : MemoryConnection
         var bytes = TestTraffic.OverDataChannel(message.Length);
         Traffic.ToServerBytes += bytes;
         if (_client.Network.Datagrams)
-            _up.SendUnreliable(_client.Network, () => ReceiveDatagram(message), bytes);
+            _up.SendUnreliable(_client.Network, () => _port.Arrive(ageMs => ReceiveDatagram(message, ageMs)), bytes);
     }
 
     /// <summary>Closes the client's end, after the messages that it has sent.</summary>

@@ -74,6 +74,8 @@ internal sealed partial class VirtualServer : IZoneTransport
             IsLocal = !test.Options.IsPublic,
             Accounts = game.AccountRules is null ? null : test.Accounts ??= new MemoryAccounts(test.Clock),
         };
+        Port = new VirtualPort(test.Clock, test.Options.DatagramDelayMs);
+        Services.Datagrams.Draining += _ => Port.Drain();
         World("");
         // As on a real server, time passes in a room whether or not a player comes back.
         foreach (var room in test.Stored.Where(name => !ZoneId.TryParse(name, out _)))
@@ -81,6 +83,8 @@ internal sealed partial class VirtualServer : IZoneTransport
     }
 
     public AuthorityServices Services { get; }
+
+    public VirtualPort Port { get; }
 
     /// <summary>The game's tables and reducers.</summary>
     public WorldDefinition Definition { get; }

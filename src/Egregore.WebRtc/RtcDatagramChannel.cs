@@ -33,6 +33,9 @@ public sealed class RtcDatagramChannel : IHostClient, IDtlsOwner, IDisposable
     // A client that sends more is disconnected.
     private const int PacketsPerSecondMax = 1_000;
 
+    // Timers fire on this grid, so that one wake-up serves many channels.
+    private const long TimerGridUs = 20_000;
+
     [ThreadStatic]
     private static byte[]? _packet;
 
@@ -94,6 +97,9 @@ public sealed class RtcDatagramChannel : IHostClient, IDtlsOwner, IDisposable
 
     /// <summary>Gets the reason why the handshake has failed, on its thread. It must not block or throw.</summary>
     public Action<string>? HandshakeFailed { get; init; }
+
+    /// <summary>How many milliseconds ago the current message reached the socket. Read it in the handler.</summary>
+    public long MessageAgeMs => _socket is { } socket ? Math.Max(0, HostSocket.SystemMs - socket.ArrivalMs) : 0;
 
     // An IPv6 site has a prefix of 48 bits.
     int IDtlsOwner.NetworkHash => HashCode.Combine(_client.IsIPv6 ? _client.High >> 16 : _client.Low);
@@ -211,7 +217,7 @@ public sealed class RtcDatagramChannel : IHostClient, IDtlsOwner, IDisposable
 
     private void Arm(long dueUs)
     {
-        if (!_isDisposed)
-            _host.Timers.Arm(_timer, dueUs);
+        if (!_isDisposed && dueUs != long.MaxValue)
+            _host.Timers.Arm(_timer, ((dueUs / TimerGridUs) + 1) * TimerGridUs);
     }
 }

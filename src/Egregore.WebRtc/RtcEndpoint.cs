@@ -45,7 +45,8 @@ public sealed class RtcEndpoint : IDisposable
     {
         (_options, _ownsThreads) = (options, parent is null);
         Timers = parent?.Timers ?? new HostTimers(options.Time);
-        _epoll = parent?._epoll ?? (LinuxSockets.IsSupported && !options.Portable ? new EpollReceiver() : null);
+        if (LinuxSockets.IsSupported && !options.Portable)
+            _epoll = parent?._epoll ?? new EpollReceiver(options.ReadDelayMsMax);
         try
         {
             Bind(options.Addresses ?? SystemAddresses(options.IncludeLoopback));
@@ -100,6 +101,13 @@ public sealed class RtcEndpoint : IDisposable
             this
         );
     }
+
+    /// <summary>
+    /// Handles the datagrams that are waiting, on the calling thread. Under a flood, it gives up after 2 ms. A handler
+    /// must not call it.
+    /// </summary>
+    /// <param name="age">Younger datagrams may go on waiting.</param>
+    public void Drain(TimeSpan age) => _epoll?.Drain(age);
 
     /// <summary>
     /// Ends the threads and closes the port. Close the connections first, so that their peers are told.

@@ -22,6 +22,12 @@ public sealed record RtcEndpointOptions
     /// <summary>Whether the port is also a STUN server, which answers each address 50 times a second at most.</summary>
     public bool AnswersStun { get; init; }
 
+    /// <summary>
+    /// How long datagrams may wait on Linux, in milliseconds, so that a busy port reads them in batches. Default: 0.
+    /// See <see cref="RtcEndpoint.Drain"/> and <see cref="RtcDatagramChannel.MessageAgeMs"/>.
+    /// </summary>
+    public int ReadDelayMsMax { get; init; }
+
     /// <summary>Called on the receiving thread for each datagram that no connection accepts.</summary>
     public Action? OnUnknownDatagram { get; init; }
 

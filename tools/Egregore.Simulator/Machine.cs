@@ -12,6 +12,7 @@ internal sealed class Machine
 {
     private const int GroupsInFlightMax = 2;
     private const int WriteWaitMsMax = 500;
+    private const int BusyPortDelayMs = 4;
 
     private readonly Dictionary<string, ulong> _requestedSnapshots = [];
     private readonly RunLog _log;
@@ -34,6 +35,7 @@ internal sealed class Machine
             IsPublic = features.Has(Features.PublicServer),
             Services = courier,
             HasStatistics = true,
+            DatagramDelayMs = seed % 2 == 0 ? BusyPortDelayMs : 0,
         };
         World = new TestWorld(() => new MatrixGame { Features = features, Release = _release }, seed, options)
         {

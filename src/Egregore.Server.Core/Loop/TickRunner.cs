@@ -24,6 +24,7 @@ namespace Egregore.Server.Core.Loop;
 internal sealed class TickRunner(
     WorldSettings settings,
     Transactor transactor,
+    WaitingDatagrams datagrams,
     CommandQueue queue,
     SteppedSeats stepped,
     HeldCalls calls,
@@ -49,7 +50,14 @@ internal sealed class TickRunner(
     public bool IsBusy => !calls.IsEmpty || bots is { IsBusy: true } || stepped.IsBusy;
 
     /// <summary>Runs the ticks that are due, except those whose inputs may still be in the queue.</summary>
-    public void RunDue(long nowMs) => RunUntil(Math.Min(nowMs, queue.OldestMs ?? nowMs));
+    public void RunDue(long nowMs)
+    {
+        var due = _clock.TickAt(nowMs);
+        var awaitsInputs = settings.HasTicks && _simulation.Tick < due;
+        if (awaitsInputs)
+            datagrams.Drain(time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(_clock.TimeOf(due)));
+        RunUntil(awaitsInputs ? queue.OldestMs(nowMs) : nowMs);
+    }
 
     /// <param name="untilMs">Everything that arrived before it has been received.</param>
     public void RunUntil(long untilMs)

@@ -188,9 +188,11 @@ internal sealed class WorldLoop : IDisposable
 
     private void Turn()
     {
+        // A tick that becomes due later in this iteration waits for the next one, which takes its inputs first.
+        var isDue = Clock.IsDue;
         _work.Take(_time.NowMs());
         AdvanceJournal();
-        if (Clock.IsDue)
+        if (isDue)
         {
             _work.Tick(Clock.Next(), _time.NowMs());
             // What the tick has written is stored now, so that the next tick can publish it.

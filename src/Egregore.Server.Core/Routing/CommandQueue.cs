@@ -30,26 +30,25 @@ internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
         }
     }
 
-    /// <summary>The arrival time of the oldest queued message that is not postponed; null if there is none.</summary>
-    public long? OldestMs
-    {
-        get
-        {
-            lock (_lock)
-            {
-                foreach (var command in _queue)
-                {
-                    if (command.ReceivedMs != 0)
-                        return command.ReceivedMs;
-                }
-
-                return null;
-            }
-        }
-    }
-
     /// <summary>Whether commands wait for a later iteration. For the loop only.</summary>
     public bool HasPostponed => _postponed.Count > 0;
+
+    /// <summary>The arrival time of the oldest queued message that is not postponed, or else the given time.</summary>
+    public long OldestMs(long nowMs)
+    {
+        var oldestMs = nowMs;
+        lock (_lock)
+        {
+            // A datagram that has waited in its socket is queued behind younger messages.
+            foreach (var command in _queue)
+            {
+                if (command.ReceivedMs != 0)
+                    oldestMs = Math.Min(oldestMs, command.ReceivedMs);
+            }
+        }
+
+        return oldestMs;
+    }
 
     /// <summary>
     /// Returns false if the queue is full. A closed connection always fits, since the connections bound their number.

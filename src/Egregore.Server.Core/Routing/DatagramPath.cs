@@ -160,16 +160,18 @@ internal abstract class DatagramPath(Connection connection, IConnectionTransport
     }
 
     /// <summary>Handles a datagram like a message of the socket, within the same rate limits.</summary>
-    protected void Receive(ReadOnlySpan<byte> datagram)
+    /// <param name="datagram">The datagram.</param>
+    /// <param name="ageMs">How long it has waited in the socket. See <see cref="WaitingDatagrams"/>.</param>
+    protected void Receive(ReadOnlySpan<byte> datagram, long ageMs)
     {
         if (!_isOpen)
             ServerMeter.DatagramChannels.Add(1);
         _isOpen = true;
         _hasReplied = false;
-        connection.LastReceivedMs = host.NowMs;
         BytesReceived += HeaderBytes + datagram.Length;
         lock (connection.Reading)
         {
+            connection.LastReceivedMs = host.NowMs - ageMs;
             connection.IsInDatagram = true;
             host.Receive(connection, datagram, datagram.Length);
             connection.IsInDatagram = false;

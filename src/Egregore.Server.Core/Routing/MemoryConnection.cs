@@ -131,7 +131,8 @@ internal abstract class MemoryConnection(IConnectionTransport host, string addre
         Flush();
     }
 
-    protected void ReceiveDatagram(byte[] message) => ((MemoryDatagrams)Datagrams!).Arrive(message);
+    protected void ReceiveDatagram(byte[] message, long ageMs = 0) =>
+        ((MemoryDatagrams)Datagrams!).Arrive(message, ageMs);
 
     /// <summary>Call it once, when the transport is ready.</summary>
     protected void Open()
@@ -154,10 +155,10 @@ internal abstract class MemoryConnection(IConnectionTransport host, string addre
         private readonly MemoryConnection _connection = connection;
         private bool _isAccepted;
 
-        public void Arrive(byte[] message)
+        public void Arrive(byte[] message, long ageMs)
         {
             if (_isAccepted)
-                Receive(message);
+                Receive(message, ageMs);
         }
 
         protected override string? Accept(string offer)

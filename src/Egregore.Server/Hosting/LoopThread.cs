@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Egregore.Server.Core.Loop;
+using Egregore.WebRtc;
 
 namespace Egregore.Server.Hosting;
 
@@ -19,6 +20,7 @@ internal sealed class LoopThread : IScheduler, IDisposable
     private readonly object _gate = new();
     private readonly Thread _thread;
     private readonly List<HostedLoop> _due = [];
+    private readonly RtcSendBatch _datagrams = new();
     private volatile HostedLoop[] _loops = [];
     private bool _woken;
     private bool _stop;
@@ -91,9 +93,13 @@ internal sealed class LoopThread : IScheduler, IDisposable
         _floor = least;
         _due.Sort(static (a, b) => a.FinishTicks.CompareTo(b.FinishTicks));
         var (end, limit) = (_worked + s_slice, _due[0].FinishTicks + (_due[0].Price * s_slice.Ticks));
+        _datagrams.Begin();
         for (var i = 0; i < _due.Count && _worked < end && _due[i].FinishTicks <= limit; i++)
             _due[i].Iterate();
         _due.Clear();
+        var sendingSince = Stopwatch.GetTimestamp();
+        _datagrams.End();
+        _worked += Stopwatch.GetElapsedTime(sendingSince);
     }
 
     private void Wake()

@@ -1,5 +1,6 @@
 using System.Net;
 using Egregore.Protocol;
+using Egregore.Server.Core;
 using Egregore.Server.Core.Effects;
 using Egregore.Server.Core.Links;
 using Egregore.Server.Core.Routing;
@@ -24,6 +25,9 @@ internal sealed partial class UdpServer : IDisposable
     /// <summary>How many versions can have a predictable port at the same time.</summary>
     private const int PortsMax = 4;
 
+    /// <summary>How long datagrams may wait while the port is busy. This delays pongs, but no inputs.</summary>
+    private const int ReadDelayMsMax = 4;
+
     private readonly Lock _lock = new();
     private readonly ServerOptions _options;
     private readonly ILogger _log;
@@ -44,7 +48,7 @@ internal sealed partial class UdpServer : IDisposable
         ServerOptions options,
         Game game,
         WorldDefinition definition,
-        TimeProvider time,
+        AuthorityServices services,
         ILogger<UdpServer> log,
         Succession? succession = null
     )
@@ -52,10 +56,11 @@ internal sealed partial class UdpServer : IDisposable
         _options = options;
         _log = log;
         _succession = succession;
-        _names = new(time, Dns.GetHostAddressesAsync);
+        _names = new(services.Time, Dns.GetHostAddressesAsync);
         _hasTicks = definition.Motion is not (null or Still);
         _addresses = AddressesOf(options);
-        _failureLines = new AddressRate(perSecond: 0.1, burstSeconds: 30, time);
+        _failureLines = new AddressRate(perSecond: 0.1, burstSeconds: 30, services.Time);
+        services.Datagrams.Draining += age => _host?.Drain(age);
         _lacksStun = !options.IceServers.Any(url => url.StartsWith("stun", StringComparison.Ordinal));
         _announcesStun = _lacksStun && LinkControl.PolicyOf(game, definition, options) == LinkPolicy.Direct;
         if (options is { Udp: true, UdpPort: { } port } && TryOpenNear(port) is { } problem)
@@ -165,6 +170,7 @@ internal sealed partial class UdpServer : IDisposable
                     // Each WebSocket has one channel at most.
                     ConnectionsMax = int.MaxValue,
                     AnswersStun = true,
+                    ReadDelayMsMax = ReadDelayMsMax,
                     OnUnknownDatagram = static () => ServerMeter.UdpDropped.Add(1),
                 }
             );
@@ -246,7 +252,7 @@ internal sealed partial class UdpServer : IDisposable
         {
             try
             {
-                Receive(datagram);
+                Receive(datagram, _channel?.MessageAgeMs ?? 0);
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {

@@ -72,6 +72,12 @@ internal sealed class HostSocket : IIceLink, IDisposable
 
     public TransportAddress Local { get; }
 
+    /// <summary>The clock by which the kernel dates datagrams, in milliseconds since the Unix epoch.</summary>
+    public static long SystemMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+
+    /// <summary>When the datagram that is being handled has arrived, as <see cref="SystemMs"/>.</summary>
+    public long ArrivalMs { get; private set; }
+
     public void StartReceiving()
     {
         if (_epoll is not null)
@@ -87,17 +93,18 @@ internal sealed class HostSocket : IIceLink, IDisposable
             return;
         try
         {
-            if (_epoll is not null)
-                LinuxSockets.Send(Socket.SafeHandle, to, datagram);
-            else
+            if (_epoll is null)
                 Socket.SendTo(datagram, to.ToEndPoint());
+            else if (!RtcSendBatch.TryAdd(this, to, datagram))
+                LinuxSockets.Send(Socket.SafeHandle, to, datagram);
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException) { }
     }
 
     /// <summary>Passes a datagram to the host. The sender is a <c>sockaddr_in</c> or <c>sockaddr_in6</c>.</summary>
-    public void OnReceived(ReadOnlySpan<byte> sender, ReadOnlySpan<byte> datagram)
+    public void OnReceived(ReadOnlySpan<byte> sender, ReadOnlySpan<byte> datagram, long arrivalMs)
     {
+        ArrivalMs = arrivalMs;
         var address = Local.IsIPv6 ? sender.Slice(8, 16) : sender.Slice(4, 4);
         var remote = TransportAddress.FromBytes(address, BinaryPrimitives.ReadUInt16BigEndian(sender[2..]));
         Host.Dispatch(this, remote, datagram);
@@ -140,7 +147,7 @@ internal sealed class HostSocket : IIceLink, IDisposable
                 return;
             }
 
-            OnReceived(sender.Buffer.Span, buffer.AsSpan(0, length));
+            OnReceived(sender.Buffer.Span, buffer.AsSpan(0, length), SystemMs);
         }
     }
 

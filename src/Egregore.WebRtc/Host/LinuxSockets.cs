@@ -15,17 +15,35 @@ internal static unsafe partial class LinuxSockets
     /// <summary>The size of <c>sockaddr_in6</c>.</summary>
     public const int AddressBytes = 28;
 
+    // SOL_SOCKET and SO_TIMESTAMP.
+    private const int SocketLevel = 1;
+    private const int TimestampOption = 29;
+
     public static bool IsSupported => OperatingSystem.IsLinux() && sizeof(nint) == 8 && BitConverter.IsLittleEndian;
 
     /// <summary>Sends a datagram. Unlike <see cref="Socket"/>, it neither blocks nor throws on a full buffer.</summary>
     public static void Send(SafeSocketHandle socket, in TransportAddress to, ReadOnlySpan<byte> datagram)
     {
         Span<byte> address = stackalloc byte[AddressBytes];
+        WriteAddress(to, address);
+        _ = sendto(socket, datagram, datagram.Length, DontWait, address, AddressBytes);
+    }
+
+    /// <summary>Writes a <c>sockaddr_in</c> or <c>sockaddr_in6</c>.</summary>
+    public static void WriteAddress(in TransportAddress to, Span<byte> address)
+    {
+        address.Clear();
         address[0] = (byte)(to.IsIPv6 ? 10 : 2);
         BinaryPrimitives.WriteUInt16BigEndian(address[2..], to.Port);
         to.WriteAddress(address[(to.IsIPv6 ? 8 : 4)..]);
-        _ = sendto(socket, datagram, datagram.Length, DontWait, address, AddressBytes);
     }
+
+    /// <summary>Makes the kernel add a <see cref="Timestamp"/> to each datagram that the socket receives.</summary>
+    public static void EnableTimestamps(Socket socket) =>
+        socket.SetRawSocketOption(SocketLevel, TimestampOption, BitConverter.GetBytes(1));
+
+    [LibraryImport("libc")]
+    public static partial int sendmmsg(SafeSocketHandle socket, Message* messages, uint count, int flags);
 
     [LibraryImport("libc")]
     public static partial int recvmmsg(int socket, Message* messages, uint count, int flags, nint timeout);
@@ -72,6 +90,19 @@ internal static unsafe partial class LinuxSockets
         /// <summary>Includes the padding after the field.</summary>
         public long Flags;
         public uint Length;
+    }
+
+    /// <summary>A <c>struct cmsghdr</c> with a <c>struct timeval</c>.</summary>
+    [StructLayout(LayoutKind.Sequential)]
+    public struct Timestamp
+    {
+        public nuint Length;
+        public int Level;
+        public int Type;
+        public long Seconds;
+        public long Microseconds;
+
+        public readonly long UnixMs => (Seconds * 1_000) + (Microseconds / 1_000);
     }
 
     /// <summary><c>struct iovec</c>.</summary>

@@ -7,7 +7,7 @@ namespace Egregore.WebRtc.Sctp;
 /// </summary>
 /// <remarks>
 /// It departs from RFC 9260 in two ways, so it is not a substitute for <see cref="SctpAssociation"/>. An
-/// acknowledgement waits for outgoing data, for up to 280 milliseconds. And it covers every number up to the
+/// acknowledgement waits for outgoing data, for about 0.3 seconds. And it covers every number up to the
 /// highest received, so the client never sees a loss, and never holds a message back. DTLS has authenticated each
 /// packet, so tags, checksums and cookies are not verified.
 /// </remarks>

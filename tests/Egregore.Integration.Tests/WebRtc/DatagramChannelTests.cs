@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
+using Egregore.WebRtc.Ice;
 using Egregore.WebRtc.Sctp;
 using Egregore.WebRtc.Stun;
 
@@ -15,6 +16,7 @@ public sealed class DatagramChannelTests : IDisposable
     private readonly RtcDataChannel _channel;
     private readonly RtcDatagramChannel _served;
     private int _received;
+    private long _ageMs;
     private bool _echoes = true;
 
     public DatagramChannelTests()
@@ -55,6 +57,48 @@ public sealed class DatagramChannelTests : IDisposable
                 return false;
             });
         }
+    }
+
+    [Fact]
+    public async Task A_message_that_has_waited_in_the_socket_knows_its_age()
+    {
+        await ConnectAsync();
+        using var gate = new ManualResetEventSlim();
+        var arrivals = 0;
+        _server.ReceiveHook = () => Interlocked.Increment(ref arrivals) == 1 && !gate.Wait(Peers.WaitTimeout);
+        _channel.Send([1]);
+        await Peers.UntilAsync(() => Volatile.Read(ref arrivals) > 0);
+        _channel.Send([2]);
+        await Task.Delay(300);
+
+        // The port is still held up, and draining gives up.
+        _server.Drain(TimeSpan.Zero);
+        Assert.Equal(0, _received);
+        gate.Set();
+
+        await Peers.UntilAsync(() => Volatile.Read(ref _received) == 2);
+        Assert.InRange(_ageMs, 150, Peers.WaitTimeout.TotalMilliseconds);
+    }
+
+    [Fact]
+    public async Task A_batch_sends_all_its_datagrams_at_its_end_although_one_cannot_be_sent()
+    {
+        const int Count = 100;
+        using var receiver = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        var address = TransportAddress.From(IPAddress.Loopback, ((IPEndPoint)receiver.Client.LocalEndPoint!).Port);
+        var batch = new RtcSendBatch();
+
+        batch.Begin();
+        _server.Sockets[0].Send(TransportAddress.From(IPAddress.Broadcast, 9), [0]);
+        _server.Sockets[0].Send(address, [0]);
+        Assert.Equal(0, receiver.Available);
+        for (byte i = 1; i < Count; i++)
+            _server.Sockets[0].Send(address, [i]);
+        batch.End();
+
+        HashSet<byte> received = [];
+        while (received.Count < Count)
+            Assert.True(received.Add((await receiver.ReceiveAsync().WaitAsync(Peers.WaitTimeout)).Buffer.Single()));
     }
 
     [Fact]
@@ -345,6 +389,7 @@ public sealed class DatagramChannelTests : IDisposable
 
     private void Echo(ReadOnlySpan<byte> message)
     {
+        _ageMs = _served.MessageAgeMs;
         Interlocked.Increment(ref _received);
         if (_echoes)
             _served.Send(message);

@@ -164,6 +164,33 @@ public sealed partial class TickTests
     }
 
     [Fact]
+    public void An_input_that_waits_in_the_socket_counts_in_the_tick_of_its_arrival()
+    {
+        Assert.Equal(Play(delayMs: 0), Play(delayMs: 40));
+
+        // Eve's inputs arrive at each millisecond of a tick, so some just miss theirs.
+        static List<int> Play(int delayMs)
+        {
+            var options = new TestWorldOptions { DatagramDelayMs = delayMs, Network = new() { LatencyMs = 10 } };
+            var world = new TestWorld(() => new Hopper { TickRateHz = 20 }, options: options);
+            var eve = RawClient.Join(world);
+            eve.Send(Kind.Signal, new Signal { Type = SignalType.Offer });
+            eve.Receive(Kind.Signal);
+            List<int> steps = [];
+            for (byte speed = 1; speed <= 50; speed++)
+            {
+                var tick = (uint)((world.NowMs / 50) + 1);
+                eve.Connection.SendDatagram(Envelopes.Write(Kind.Inputs, tick, [0, 0, 0, 0, 1, speed, 0]));
+                world.Advance(seconds: 0.101);
+                steps.Add(BitConverter.ToInt32(eve.State));
+            }
+
+            Assert.Equal(50, steps.Distinct().Count());
+            return steps;
+        }
+    }
+
+    [Fact]
     public void A_late_call_runs_in_the_next_tick_and_never_overtakes_an_earlier_one()
     {
         var world = LineWorld.Start();
