@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Egregore.Server.Core.Effects;
 using Egregore.Server.Core.Identity;
 using Egregore.Server.Core.Immunity;
@@ -36,11 +37,18 @@ internal sealed record AuthorityServices(
     IServiceProvider ForModules
 )
 {
+    // A room's copy with another clock shares it.
+    private readonly StrongBox<bool> _isLocal = new(true);
+
     /// <summary>
     /// Whether all players so far have come from this machine or its local network. The host clears it for good before
     /// it passes on any other connection.
     /// </summary>
-    public bool IsLocal { get; set; } = true;
+    public bool IsLocal
+    {
+        get => _isLocal.Value;
+        set => _isLocal.Value = value;
+    }
 
     /// <summary>Whether the server runs on a player's device.</summary>
     public bool IsHostedByPlayer { get; init; }

@@ -119,7 +119,9 @@ internal sealed partial class RoomWaker(
                 Room = isZone ? null : RoomSetup.Of(room, seatsChanged),
                 Faults = faults,
             };
-            return new WorldAuthority(setup, services);
+            // Zones compare their ticks, so they keep the server's clock.
+            var clock = isZone ? services.Time : RoomClock.Of(room, definition, services.Time);
+            return new WorldAuthority(setup, services with { Time = clock });
         }
     }
 

@@ -1,4 +1,8 @@
+using Egregore.Internal;
+using Egregore.Server.Core.Loop;
 using Egregore.Server.Hosting;
+using Egregore.Server.Rooms;
+using Egregore.World;
 
 namespace Egregore.Server.Tests;
 
@@ -30,6 +34,21 @@ public sealed class LoopThreadTests
             if (++iterations == 100)
                 bystander.Join();
         }
+    }
+
+    [Fact]
+    public void Rooms_tick_in_four_even_groups()
+    {
+        var server = new VirtualClock();
+        var definition = WorldDefinition.Of(new Football(), new WorldOptions { Room = "red" });
+
+        var groups = Enumerable
+            .Range(0, 200)
+            .CountBy(number => RoomClock.Of($"room{number}", definition, server).GetUtcNow() - server.GetUtcNow())
+            .ToArray();
+
+        Assert.Equal([0, 4, 8, 12], groups.Select(group => group.Key.TotalMilliseconds).Order());
+        Assert.All(groups, group => Assert.InRange(group.Value, 45, 55));
     }
 
     [Fact]
