@@ -145,6 +145,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     void ILoopWork.Tick(long tick, long nowMs)
     {
         var started = _services.Time.GetTimestamp();
+        using var phase = Transactor.Profile.Enter(Phases.Upkeep);
         _parts.Schedule.Advance(tick);
         // Players hear that there are strangers before any is introduced to them.
         _parts.Links.Tick();
@@ -159,7 +160,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         if (_parts.Schedule.IsNewQuarter)
             Sweep(nowMs);
         _parts.Checkpoints.Tick(nowMs);
-        CountTick(_services.Time.GetElapsedTime(started).TotalMilliseconds);
+        CountTick(_services.Time.GetElapsedTime(started).TotalMilliseconds, nowMs);
         if (_parts.Schedule.IsNewSecond)
             EndSecond(nowMs);
     }
@@ -269,8 +270,10 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         }
 
         _parts.Effects?.Tick(nowMs);
-        if (isDue)
-            _parts.Modules.Tick(nowMs);
+        if (!isDue)
+            return;
+        using var phase = Transactor.Profile.Enter(Phases.Modules);
+        _parts.Modules.Tick(nowMs);
     }
 
     /// <summary>Runs what has waited for shared rows at once, since this node's turn to write may be short.</summary>
@@ -298,12 +301,13 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         _parts.Ice.RenewDue(nowMs);
     }
 
-    private void CountTick(double ms)
+    private void CountTick(double ms, long nowMs)
     {
         ServerMeter.TickMs.Record(ms);
         ServerMeter.TickLatencyMs.Record(Loop.Clock.LateMs + ms);
         if (Loop.Clock.JustSkipped > 0)
             ServerMeter.TicksSkipped.Add(Loop.Clock.JustSkipped);
+        _parts.LateTicks.TickDone(Loop.Clock.LateMs + ms, nowMs);
         _parts.Meter.TickDone(ms);
         _parts.Statistics?.TickDone();
         _parts.Load.TickDone();

@@ -303,7 +303,8 @@ internal sealed class WorldParts
 
             // Measurements.
             Load = new LoadMonitor(settings, transactor, Loop, Sessions, Shedder, Zone, Pace, Log);
-            Meter = new WorldMeter(settings.RoomName, Loop, Sessions, motion.Bodies, services.Activity, time.NowMs());
+            LateTicks = new LateTicks(settings, Loop, transactor.Profile, Log);
+            Meter = new WorldMeter(settings.RoomName, Loop, LateTicks, Sessions, motion.Bodies, services.Activity, time.NowMs());
             if (!OperatingSystem.IsBrowser() && setup.HostReports is { } reports)
             {
                 Statistics = new WorldStatistics(
@@ -451,6 +452,8 @@ internal sealed class WorldParts
 
     public LoadMonitor Load { get; }
 
+    public LateTicks LateTicks { get; }
+
     public WorldMeter Meter { get; }
 
     /// <summary>Null for a room: only the main world has detailed statistics.</summary>
@@ -492,6 +495,7 @@ internal sealed class WorldParts
         foreach (var step in world.Schema.Preview())
             Log.LogSchema(Settings.Name, step);
         transactor.Db.Meter.Clock = services.Time;
+        transactor.Profile.Clock = services.Time;
         transactor.Db.PseudonymOf = player => services.Trust.PseudonymOf(player, setup.Definition.Options.Room);
         transactor.Scheduler.IsDropped = setup.Faults.IsDropped;
         transactor.Journal.RecordsAllCalls = services.IsHostedByPlayer && Settings.IsRollback;

@@ -385,7 +385,7 @@ internal sealed class TestLogger : ILogger
 
     public Queue<string> Lines { get; } = new();
 
-    public LogLevel Level { get; init; } = LogLevel.Warning;
+    public LogLevel Level { get; set; } = LogLevel.Warning;
 
     public Exception? LastException { get; private set; }
 

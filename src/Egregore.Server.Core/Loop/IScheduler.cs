@@ -15,6 +15,9 @@ internal interface IScheduledLoop
     /// <summary>How many times its work counts when loops compete; at first 1. Not thread-safe.</summary>
     int Price { get; set; }
 
+    /// <summary>How long garbage collections have stopped its thread so far.</summary>
+    TimeSpan Paused { get; }
+
     /// <summary>Starts the loop. The first iteration follows soon.</summary>
     void Join();
 

@@ -3,6 +3,7 @@ using Egregore.Server.Core.Movement;
 using Egregore.Server.Core.Rollback;
 using Egregore.Server.Core.Routing;
 using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 
 namespace Egregore.Server.Core.Loop;
@@ -71,6 +72,7 @@ internal sealed class TickRunner(
 
     private void StepTo(long due)
     {
+        using var phase = transactor.Profile.Enter(Phases.Movement);
         var isSlow = pace is { IsSlow: true };
         // One of an address's many rooms lets the others on its thread run, and catches up later.
         var takesTurns = pace is { IsOneOfMany: true };

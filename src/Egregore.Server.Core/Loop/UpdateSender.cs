@@ -4,6 +4,7 @@ using Egregore.Server.Core.Movement;
 using Egregore.Server.Core.Replication;
 using Egregore.Server.Core.Rollback;
 using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Core.Zones;
 using Egregore.World;
 
@@ -38,6 +39,7 @@ internal sealed class UpdateSender(
 
     public void Send(long nowMs)
     {
+        using var phase = transactor.Profile.Enter(Phases.Players);
         var isDilated = shedder.Step == LoadStep.TimeDilation;
         var isDue = schedule.IsDueAt(isDilated ? Math.Max(1, settings.SendRateHz / 2) : settings.SendRateHz);
         // A call's result must not arrive before the tick in which it has run.
@@ -53,6 +55,7 @@ internal sealed class UpdateSender(
         kicks.Execute(nowMs);
         if (isDue)
             sweeper.EndAllIfClosed(nowMs);
+        transactor.Profile.SwitchTo(Phases.Sockets);
         sender.FlushAll(sessions);
     }
 
@@ -66,7 +69,7 @@ internal sealed class UpdateSender(
         // The flush has the steps of newer ticks too, which fog must have seen.
         if (bodies.HidesPlayers && hasControlledRows)
             UpdateNeighbours(nowMs);
-        transactor.Replicator.Flush();
+        FlushRows();
         SessionSender.FlushDatagrams(sessions);
         if (hasControlledRows)
             corrections.Send(nowMs);
@@ -76,11 +79,17 @@ internal sealed class UpdateSender(
     {
         // Some rows follow the players that a viewer sees.
         UpdateNeighbours(nowMs);
-        transactor.Replicator.Flush();
+        FlushRows();
         _sendsAfterCommit =
             settings.HasTicks
             && transactor.DurableTransaction < transactor.Transaction
             && sessions.Count <= SecondFlushSessionsMax;
+    }
+
+    private void FlushRows()
+    {
+        using var phase = transactor.Profile.Enter(Phases.Rows);
+        transactor.Replicator.Flush();
     }
 
     private void UpdateNeighbours(long nowMs)

@@ -125,6 +125,8 @@ internal sealed class VirtualScheduler(VirtualClock clock, double delayMs) : ISc
 
         public int Price { get; set; } = 1;
 
+        public TimeSpan Paused => default;
+
         public void Join()
         {
             _hasJoined = true;

@@ -1,4 +1,5 @@
 using Egregore.Server.Core.Shared;
+using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 using Egregore.World.Journal;
 
@@ -85,6 +86,9 @@ internal sealed class WorldLoop : IDisposable
     /// <summary>As <see cref="IScheduledLoop.TakeLoadPercent"/>. The world's thread only.</summary>
     internal int TakeLoadPercent() => _loop.TakeLoadPercent();
 
+    /// <inheritdoc cref="IScheduledLoop.Paused"/>
+    internal TimeSpan Paused => _loop.Paused;
+
     /// <summary>Sets <see cref="IScheduledLoop.Price"/>. The world's thread only.</summary>
     internal void SetPrice(int price) => _loop.Price = price;
 
@@ -154,6 +158,7 @@ internal sealed class WorldLoop : IDisposable
         try
         {
             using var backstop = _transactor.Db.Meter.BeginBackstop();
+            using var phase = _transactor.Profile.Enter(Phases.Messages);
             _fault = TryTurn();
         }
         // The scope throws its overrun once more, without the message that was running.

@@ -26,6 +26,9 @@ public readonly record struct WorldLoad(
     int DirectLinks
 )
 {
+    /// <summary>The newest late tick of one world, however old; null if it has had none, and in a sum.</summary>
+    public LateTick? LastLateTick { get; init; }
+
     internal static WorldLoad Sum(IEnumerable<WorldLoad> loads) =>
         loads.Aggregate(default(WorldLoad), (a, b) =>
             new(

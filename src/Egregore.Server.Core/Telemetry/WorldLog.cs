@@ -76,6 +76,13 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
     [LoggerMessage(Message = "world {World} has a load of {Percent} %: from {Before} to {Step}")]
     public partial void LogStep(LogLevel level, string world, int percent, LoadStep before, LoadStep step);
 
+    [LoggerMessage(
+        LogLevel.Information,
+        "world {World} has late ticks because of {Cause}, which took {CauseMs:0} ms. "
+            + "The tick ended after {LatencyMs:0} ms, and has {PeriodMs:0} ms"
+    )]
+    public partial void LogLateTicks(string world, string cause, double causeMs, double latencyMs, double periodMs);
+
     [LoggerMessage(Message = "anti-cheat: player {Player} ({Name}): {Stage}: {Reason}")]
     private partial void LogSuspect(LogLevel level, PeerId player, string name, SuspectStage stage, string reason);
 

@@ -9,6 +9,7 @@ namespace Egregore.Server.Core.Telemetry;
 internal sealed class WorldMeter(
     string roomName,
     WorldLoop loop,
+    LateTicks lateTicks,
     SessionTable sessions,
     SeatBodies bodies,
     ActivityBuffer activity,
@@ -71,7 +72,10 @@ internal sealed class WorldMeter(
             1_000 * traffic.BytesOut / ms,
             links,
             direct
-        );
+        )
+        {
+            LastLateTick = lateTicks.Last,
+        };
         lock (_lock)
             _load = load;
         LastUsage = _usage with { Traffic = traffic };

@@ -142,6 +142,8 @@ internal sealed class LoopThread : IScheduler, IDisposable
 
         public int Price { get; set; } = 1;
 
+        public TimeSpan Paused => GC.GetTotalPauseDuration();
+
         public long FinishTicks => Used.Ticks + (Price * s_slice.Ticks);
 
         /// <summary>Starts the loop. Its first iteration follows soon.</summary>

@@ -66,6 +66,8 @@ public sealed class Transactor
 
     public Replicator Replicator { get; }
 
+    internal WorkProfile Profile { get; } = new();
+
     /// <summary>Null before <see cref="EnterZone"/>.</summary>
     public ZonePartition? Zone { get; private set; }
 
@@ -227,6 +229,14 @@ public sealed class Transactor
     /// <summary>Runs one transaction. If anything throws, it is rolled back completely.</summary>
     internal CallOutcome Execute(in TransactionCall call)
     {
+        if (call.Reducer is null)
+            return Transact(call);
+        using var part = Profile.Enter(call.Reducer);
+        return Transact(call);
+    }
+
+    private CallOutcome Transact(in TransactionCall call)
+    {
         Zone?.TargetZone = null;
         PenaltyMs = 0;
         HasReducerReturned = false;
@@ -269,7 +279,7 @@ public sealed class Transactor
             Simulation.Abort();
             Shared.End();
             _random.Defer(call);
-            return refusal.IsWaiting && Shared.TryBlock() ? Execute(call) : refusal;
+            return refusal.IsWaiting && Shared.TryBlock() ? Transact(call) : refusal;
         }
         catch (ReducerRejectedException rejection)
         {

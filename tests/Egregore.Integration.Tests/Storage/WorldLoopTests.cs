@@ -233,6 +233,8 @@ public sealed class WorldLoopTests
 
         public int Price { get; set; }
 
+        public TimeSpan Paused => default;
+
         public IScheduledLoop Add(Action iteration, Func<int> waitMs)
         {
             RunIteration = iteration;

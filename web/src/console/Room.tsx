@@ -69,6 +69,12 @@ export function RoomPage({ room, tab, filter }: { room: string; tab: string; fil
           {details.summary.node && ` · Node: ${details.summary.node}`}
         </p>
       )}
+      {load?.lastLateTick && (
+        <p className="small" id="room-late">
+          Last late tick: {since(load.lastLateTick.atMs)} ago, after {formatMs(load.lastLateTick.latencyMs)} · Cause:{' '}
+          {load.lastLateTick.cause}, {formatMs(load.lastLateTick.causeMs)}
+        </p>
+      )}
       <Tabs
         label="Parts of the room"
         current={at(tab)}

@@ -16,6 +16,14 @@ export interface WorldLoad {
   bytesOutPerSecond: number;
   links: number;
   directLinks: number;
+  lastLateTick?: LateTick;
+}
+
+export interface LateTick {
+  atMs: number;
+  latencyMs: number;
+  cause: string;
+  causeMs: number;
 }
 
 export interface NodeLoad {
