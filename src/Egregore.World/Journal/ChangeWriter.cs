@@ -11,6 +11,17 @@ internal static class ChangeWriter
         + change.Table.KeySizeMax(change)
         + (change.After is null ? 0 : change.Table.RowSizeMax(change.After));
 
+    /// <summary>Throws if a change cannot be written, and returns about as many bytes as it would take.</summary>
+    public static int Check(in RowChange change, PartWriter scratch)
+    {
+        var sizeMax = SizeMax(change);
+        var destination = scratch.GetSpan(sizeMax);
+        if (change.After is not { } row || !change.Table.IsPlain(row))
+            return Write(change, destination);
+        _ = checked((ushort)change.Table.WriteKey(change, destination));
+        return sizeMax;
+    }
+
     /// <summary>Writes a change, and returns the number of bytes written.</summary>
     public static int Write(in RowChange change, Span<byte> destination)
     {

@@ -376,6 +376,8 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public override int WriteRow(object row, Span<byte> destination) => ((TRow)row).Write(destination);
 
+    internal override bool IsPlain(object row) => ((TRow)row).IsCopyOf((TRow)row);
+
     internal override bool TryPutBytes(ReadOnlySpan<byte> row)
     {
         if (ReadRow(row) is not { } value)

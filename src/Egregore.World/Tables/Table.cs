@@ -107,6 +107,9 @@ public abstract class Table
     /// <summary>The maximum number of bytes that <see cref="WriteRow"/> needs.</summary>
     public abstract int RowSizeMax(object row);
 
+    /// <summary>Whether a row has only numbers, strings and structs, all of which could be read.</summary>
+    internal abstract bool IsPlain(object row);
+
     /// <summary>
     /// The size that counts against the table's bound. Where a game has set that, it is the encoded size, as for a
     /// call: the estimate for a list of records is much larger.

@@ -197,7 +197,7 @@ public sealed class JournalQueue
             if (change.Table.Definition.IsDurable && call.Steps is null)
                 needsRecord = true;
             else
-                heldBytes += ChangeWriter.Write(change, _scratch.GetSpan(ChangeWriter.SizeMax(change)));
+                heldBytes += ChangeWriter.Check(change, _scratch);
         }
         var awaitsSharedRows = _transactor.Shared?.Prepare() == true;
         if (!awaitsSharedRows && !needsRecord)
