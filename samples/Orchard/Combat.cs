@@ -38,7 +38,7 @@ public sealed partial class Combat : GameSystem
     [Table(Durable = false)]
     public partial record Fighter(
         [Key, Nearby] PeerId Id,
-        [Index] Kind Kind,
+        Kind Kind,
         int Level,
         int Health,
         int HealthMax,
@@ -50,6 +50,10 @@ public sealed partial class Combat : GameSystem
         /// <summary>On a slow connection, the boss's health comes first.</summary>
         [Priority]
         public int Urgency => Kind == Kind.Rotking ? BossUrgency : 1;
+
+        /// <summary>In which of several ticks a hero gathers; -1 for a monster.</summary>
+        [Index]
+        public int Turn => Kind == Kind.Hero ? (int)(Id.Low % Gathering.Turns) : -1;
     }
 
     public static int DamageOf(Hero hero)

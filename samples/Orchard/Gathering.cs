@@ -6,6 +6,9 @@ using static Orchard;
 /// <summary>Apples and gold, which heroes collect as they walk past.</summary>
 public sealed partial class Gathering : GameSystem
 {
+    public const int Turns = 5;
+
+    private const int TurnMs = 50;
     private const double TreeReach = 1.8;
     private const int RipenSeconds = 20;
     private const double PurseReach = 2.5;
@@ -75,10 +78,12 @@ public sealed partial class Gathering : GameSystem
         Combat.Heal(fighter, fighter.HealthMax / 2);
     }
 
-    [Reducer(EveryMs = 250)]
+    /// <summary>The heroes take turns. With all of them at once, every fifth tick would be slow.</summary>
+    [Reducer(EveryMs = TurnMs)]
     private void Collect(ReducerContext ctx)
     {
-        foreach (var fighter in FightersByKind(Kind.Hero))
+        var turn = (int)(ctx.WorldTimeMs / TurnMs % Turns);
+        foreach (var fighter in FightersByTurn(turn))
         {
             if (ctx.PositionOf(fighter.Id) is not { } at || !ctx.IsLocal(fighter.Id))
                 continue;
