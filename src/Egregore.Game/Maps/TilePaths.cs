@@ -18,6 +18,10 @@ internal ref struct TilePaths(TileMap map, StepContext step, Func<int, int, bool
     private const int Straight = 10;
     private const int Diagonal = 14;
 
+    // Null while a search uses it. The rule of a door may begin another.
+    [ThreadStatic]
+    private static Scratch? _spare;
+
     private readonly StepContext _step = step;
 
     /// <summary>How often it has looked at a tile, as a measure of its work that is the same on all machines.</summary>
@@ -31,8 +35,10 @@ internal ref struct TilePaths(TileMap map, StepContext step, Func<int, int, bool
         if (IsWalkable(from, to))
             return [to];
         var (start, goal) = (TileOf(from), TileOf(to));
-        var reached = new Dictionary<int, (int Cost, int Previous)> { [start] = (0, start) };
-        var open = new PriorityQueue<int, long>();
+        var scratch = _spare ?? new([], new());
+        _spare = null;
+        var (reached, open) = scratch;
+        reached[start] = (0, start);
         var best = start;
         open.Enqueue(start, 0);
         var nearest = DepthOf(goal);
@@ -65,6 +71,9 @@ internal ref struct TilePaths(TileMap map, StepContext step, Func<int, int, bool
         for (var tile = reached[best].Previous; tile != start; tile = reached[tile].Previous)
             path.Add(CentreOf(tile));
         path.Reverse();
+        reached.Clear();
+        open.Clear();
+        _spare = scratch;
         return path;
     }
 
@@ -151,4 +160,6 @@ internal ref struct TilePaths(TileMap map, StepContext step, Func<int, int, bool
         );
         return (Straight * Math.Max(dx, dy)) + ((Diagonal - Straight) * Math.Min(dx, dy));
     }
+
+    private sealed record Scratch(Dictionary<int, (int Cost, int Previous)> Reached, PriorityQueue<int, long> Open);
 }

@@ -148,34 +148,26 @@ internal sealed class SendQueue
         {
             if (_sending || _closed || _length == 0)
                 return;
-            var sent = 0;
-            if (_socket is not null)
-            {
-                sent = _socket.Send(_buffer.AsSpan(0, _length));
-                if (sent < 0)
-                {
-                    Close();
-                    return;
-                }
-
-                BytesSent += sent;
-            }
-
-            if (sent == _length)
-            {
-                _length = 0;
-                if (_buffer.Length > KeptBytesMax)
-                    Release();
-                return;
-            }
-
-            var rest = new ReadOnlyMemory<byte>(_buffer, sent, _length - sent);
-            var sending = _buffer;
-            _buffer = [];
+            BytesSent += _length;
+            var bytes = _buffer.AsMemory(0, _length);
+            var sending = _socket is null ? WriteAsync(bytes) : SendAsync(_socket, bytes);
             _length = 0;
-            _sending = true;
-            _sendingBytes = rest.Length;
-            _ = SendAsync(sending, rest);
+            if (!sending.IsCompleted)
+            {
+                var buffer = _buffer;
+                _buffer = [];
+                _sending = true;
+                _sendingBytes = bytes.Length;
+                _ = FinishAsync(sending, buffer);
+            }
+            else if (!sending.Result)
+            {
+                Close();
+            }
+            else if (_buffer.Length > KeptBytesMax)
+            {
+                Release();
+            }
         }
     }
 
@@ -191,40 +183,41 @@ internal sealed class SendQueue
         }
     }
 
-    /// <summary>The slow path: the socket's buffer is full, or there is a pipe.</summary>
-    private async Task SendAsync(byte[] sending, ReadOnlyMemory<byte> rest)
+    /// <summary>Returns false if the connection is gone. Its reader then sees the same, and ends the session.</summary>
+    private async ValueTask<bool> WriteAsync(ReadOnlyMemory<byte> bytes)
     {
         try
         {
-            BytesSent += rest.Length;
-            if (_socket is null)
-            {
-                var result = await _output.WriteAsync(rest);
-                rest = result.IsCompleted || result.IsCanceled ? rest : default;
-            }
-
-            while (_socket is not null && !rest.IsEmpty)
-            {
-                await _socket.WritableAsync();
-                var sent = _socket.Send(rest.Span);
-                if (sent < 0)
-                    break;
-                rest = rest[sent..];
-            }
+            return await _output.WriteAsync(bytes) is { IsCompleted: false, IsCanceled: false };
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException)
         {
-            // The connection is gone; its reader sees the same and ends the session.
+            return false;
         }
-        finally
+    }
+
+    /// <inheritdoc cref="WriteAsync"/>
+    private static async ValueTask<bool> SendAsync(PollSocket socket, ReadOnlyMemory<byte> bytes)
+    {
+        int sent;
+        while ((sent = socket.Send(bytes.Span)) >= 0 && sent < bytes.Length)
         {
-            ArrayPool<byte>.Shared.Return(sending);
+            bytes = bytes[sent..];
+            await socket.WritableAsync();
         }
 
+        return sent >= 0;
+    }
+
+    /// <summary>The slow path: the socket's buffer is full.</summary>
+    private async Task FinishAsync(ValueTask<bool> sending, byte[] buffer)
+    {
+        var isOpen = await sending;
+        ArrayPool<byte>.Shared.Return(buffer);
         lock (_lock)
         {
             _sending = false;
-            if (!rest.IsEmpty)
+            if (!isOpen)
                 Close();
             Flush();
         }

@@ -45,20 +45,34 @@ internal readonly record struct CellRange(long LowX, long HighX, long LowZ, long
     }
 
     /// <summary>The cells that another range does not have.</summary>
-    public IEnumerable<Cell> Except(CellRange other)
+    public Enumerator Except(CellRange other) => new(this, other);
+
+    public Enumerator GetEnumerator() => Except(None);
+
+    /// <summary>Lists cells by x, and then by z, without allocating.</summary>
+    public struct Enumerator(CellRange range, CellRange excluded)
     {
-        for (var x = LowX; x <= HighX; x++)
+        private long _x = range.LowX;
+        private long _z = range.LowZ - 1;
+
+        public readonly Cell Current => new((int)_x, (int)_z);
+
+        public readonly Enumerator GetEnumerator() => this;
+
+        public bool MoveNext()
         {
-            for (var z = LowZ; z <= HighZ; z++)
+            while (_x <= range.HighX)
             {
-                var cell = new Cell((int)x, (int)z);
-                if (other.Contains(cell))
-                {
-                    z = other.HighZ;
-                    continue;
-                }
-                yield return cell;
+                _z++;
+                if (_z > range.HighZ)
+                    (_x, _z) = (_x + 1, range.LowZ - 1);
+                else if (excluded.Contains(Current))
+                    _z = excluded.HighZ;
+                else
+                    return true;
             }
+
+            return false;
         }
     }
 }

@@ -141,7 +141,17 @@ public sealed partial class Table<TRow, TKey>
     {
         var positionOf = PositionOf;
         var (cells, matches) = (query.CellsIn(Typed.IsFlat), new List<(double, TRow)>());
-        foreach (var rows in cells.Count > Count ? [Rows] : cells.Except(CellRange.None).Select(InCell))
+        if (cells.Count > Count)
+        {
+            AddMatches(Rows);
+            return matches;
+        }
+
+        foreach (var cell in cells)
+            AddMatches(InCell(cell));
+        return matches;
+
+        void AddMatches(OrderedMap<TKey, TRow> rows)
         {
             foreach (var row in rows)
             {
@@ -149,8 +159,6 @@ public sealed partial class Table<TRow, TKey>
                     matches.Add((measure, row));
             }
         }
-
-        return matches;
     }
 
     private int Compare((double Measure, TRow Row) left, (double Measure, TRow Row) right) =>
