@@ -297,6 +297,8 @@ public sealed class OwnMotion
         _prediction.HasBegun = true;
         if (!hasChanged)
             return false;
+        // The checksums in flight are of the old prediction, so the server has to see a new one.
+        _prediction.ActiveTick = Tick + 1;
         _error = isTeleport ? default : ShownPosition.Smoothed(_error + shown - ShownAt(_advancedMs));
         return true;
     }

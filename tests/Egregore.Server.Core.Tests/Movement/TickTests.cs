@@ -190,6 +190,25 @@ public sealed partial class TickTests
         }
     }
 
+    /// <summary>A late tap does this, if it runs after the correction that it has caused.</summary>
+    [Fact]
+    public void A_correction_that_spoils_the_prediction_of_a_resting_player_is_followed_by_another()
+    {
+        var world = new TestWorld(() => new Hopper { TickRateHz = 20 });
+        var ada = world.Join("Ada");
+        world.Advance(seconds: 3);
+        var session = world.World(null).Sessions.Find(ada.Id)!;
+
+        session.Seat.State[0]++;
+        session.Inputs!.Correction.RequestAtOnce();
+        world.World(null).Parts.Motion.Corrections.Send(world.NowMs);
+        session.Seat.State[0]--;
+
+        world.AdvanceUntil(() => ada.State<HopState>().X == 1);
+        world.Advance(seconds: 2);
+        Assert.Equal(0, ada.State<HopState>().X);
+    }
+
     [Fact]
     public void A_late_call_runs_in_the_next_tick_and_never_overtakes_an_earlier_one()
     {
