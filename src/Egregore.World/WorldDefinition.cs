@@ -33,6 +33,7 @@ public sealed class WorldDefinition
         Name = name;
         Version = version;
         AllTables = tables;
+        HasControlledRows = tables.Any(static table => table.IsControlled);
         Reducers = reducers;
         Scheduled = scheduled;
         Motion = motion;
@@ -133,6 +134,12 @@ public sealed class WorldDefinition
     internal BotRule? Bot { get; init; }
 
     internal SeatRule[] SeatRules { get; init; } = [];
+
+    /// <summary>The trimmer removes the code that this guards from a game without such rules.</summary>
+    internal bool HasSeatRules => SeatRules.Length > 0;
+
+    /// <summary>The trimmer removes the code that this guards from a game without such rows.</summary>
+    internal bool HasControlledRows { get; }
 
     /// <summary>Whether seats touch a table's rows where their players have drawn them.</summary>
     internal bool RewindsTouchesOf(TableDefinition table)

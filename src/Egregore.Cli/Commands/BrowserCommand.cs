@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Reflection;
 using Egregore.Internal;
 using Egregore.Server;
 using Egregore.Server.Pages;
@@ -34,13 +33,8 @@ internal sealed class BrowserCommand : Command
         OutputFolder.Fill(folder, () =>
         {
             files.ForEach(file => File.WriteAllBytes(Path.Combine(folder, file.Name), file.Optimized.Bytes));
-            // These files tell the trimmer which code to remove. See NoRollback.xml and NoMesh.xml.
-            var netcode = game.GetType().GetProperty(nameof(Netcode), BindingFlags.Instance | BindingFlags.NonPublic);
-            if (netcode?.DeclaringType == typeof(Game))
-                File.WriteAllBytes(Path.Combine(folder, "no-rollback"), []);
             WorldDefinition[] worlds = [Define(library, room: ""), Define(library, room: "any")];
-            if (!worlds.Any(world => world is { UsesMesh: true, HidesPositions: not { Value: true } }))
-                File.WriteAllBytes(Path.Combine(folder, "no-mesh"), []);
+            UnusedFeatures.Of(game, worlds).Save(Path.Combine(folder, "unused.xml"));
             if (new BrowserCheck(game.GetType()).Reflects)
                 File.WriteAllBytes(Path.Combine(folder, "reflects"), []);
             // Such a game gains from being compiled ahead of time.

@@ -38,8 +38,9 @@ public sealed class Predictor : ISeatRuleRunner
     private readonly List<PredictedRun> _runs = [];
     private readonly List<ControlledRow> _rowsBeforeRun = [];
     private readonly Avatars _statesAtCall;
-    private readonly RowHistory _history;
-    private readonly bool[] _isRewound;
+
+    // By a table's ordinal: whether touches rewind its rows.
+    private readonly bool[] _isRewound = [];
 
     // Each table as the server has sent it, while predictions cover it.
     private readonly object?[] _confirmed;
@@ -57,11 +58,10 @@ public sealed class Predictor : ISeatRuleRunner
         _calls = calls;
         _statesAtCall = new Avatars(Db.Definition.Motion);
         _confirmed = new object?[Db.Tables.Length];
-        _history = new RowHistory(_simulation, seat => FindSeat(seat) is null ? null : RowDelayMs);
-        _isRewound = [.. Db.Tables.ToArray().Select(table => Db.Definition.RewindsTouchesOf(table.Definition))];
-        if (_simulation.SeatRules is null)
+        if (!Db.Definition.HasSeatRules)
             return;
-        _simulation.Context.History = _history;
+        _isRewound = [.. Db.Tables.ToArray().Select(table => Db.Definition.RewindsTouchesOf(table.Definition))];
+        _simulation.Context.History = new RowHistory(_simulation, seat => FindSeat(seat) is null ? null : RowDelayMs);
         _simulation.Context.Events = [];
         _simulation.Context.EventBytesMax = Transactor.EventBytesMax;
     }
@@ -129,7 +129,7 @@ public sealed class Predictor : ISeatRuleRunner
         var next = isRepeat ? seat.Now : seat.NextState();
         _simulation.Move(seat.Id, tick, seat.Before, seat.InputAt(tick), next);
         (var hasMoved, seat.WasMoved) = (seat.WasMoved, false);
-        if (Steps is { } steps)
+        if (Db.Definition.HasControlledRows && Steps is { } steps)
         {
             Cover();
             var (from, to) = isRepeat ? (seat.RowsBefore, seat.Rows) : (seat.Rows, seat.RowsBefore);
@@ -143,7 +143,7 @@ public sealed class Predictor : ISeatRuleRunner
             steps.Follow(seat.Rows, next);
         }
 
-        if (Rules is { } rules && !seat.AwaitsRows)
+        if (Db.Definition.HasSeatRules && Rules is { } rules && !seat.AwaitsRows)
         {
             _simulation.Avatars.Set(seat.Id, next);
             rules.Run(seat.Id, tick, new(Db.Definition.Motion!.Position(seat.Before), seat.RowsBefore), this);
@@ -156,6 +156,8 @@ public sealed class Predictor : ISeatRuleRunner
     /// <summary>Steps the rows of the linked neighbours up to a tick.</summary>
     public void StepLinked(long tick)
     {
+        if (!Db.Definition.HasControlledRows)
+            return;
         (var from, _linkedTick) = (_linkedTick, tick);
         foreach (var seat in Linked)
         {
@@ -168,7 +170,7 @@ public sealed class Predictor : ISeatRuleRunner
     /// <summary>Predicts the neighbours again whose inputs have changed.</summary>
     public void RepeatStale()
     {
-        if (!Linked.Exists(static seat => seat.IsStale))
+        if (!Db.Definition.HasControlledRows || !Linked.Exists(static seat => seat.IsStale))
             return;
         // A call or a rule may have written their rows since.
         if (_rules.Count > 0 || _calls.Exists(static call => call.Changes.Count > 0))
@@ -279,17 +281,18 @@ public sealed class Predictor : ISeatRuleRunner
     /// <param name="atMs">The delta's server time.</param>
     internal void OnDelta(long atMs)
     {
-        if (_simulation.SeatRules is null)
+        if (!Db.Definition.HasSeatRules)
             return;
+        var history = (RowHistory)_simulation.Context.History!;
         foreach (var change in Db.Changes)
         {
             if (_isRewound[change.Table.Definition.Ordinal])
-                _history.Add(change);
+                history.Add(change);
             if (change.After is null)
                 OnRowEnded(change.Table, change.Before!);
         }
 
-        _history.EndDelta(atMs);
+        history.EndDelta(atMs);
     }
 
     /// <summary>Stops repeating a touch whose deletion the server has made too, in whichever tick.</summary>
@@ -306,7 +309,7 @@ public sealed class Predictor : ISeatRuleRunner
     /// <param name="lowBits">Those of the last such tick.</param>
     internal void ConfirmRules(ushort lowBits)
     {
-        if (Rules is null)
+        if (!Db.Definition.HasSeatRules || !IsOn)
             return;
         var deletedTicks = Clock.TickAt(DeletedMsMin);
         for (var i = _rules.Count - 1; i >= 0; i--)
@@ -348,13 +351,13 @@ public sealed class Predictor : ISeatRuleRunner
         _runs.Sort(static (left, right) => left.Order.CompareTo(right.Order));
         foreach (var run in _runs)
         {
-            if (run is PredictedRule rule)
+            if (Db.Definition.HasSeatRules && run is PredictedRule rule)
                 RunAgain(rule);
             else if (run.States is not null)
                 RunAgain(run);
         }
 
-        if (Steps is null)
+        if (!Db.Definition.HasControlledRows || !IsOn)
             return;
         ShowSeats();
         _confirmedMs = Math.Max(_confirmedMs, confirmedMs);

@@ -54,9 +54,9 @@ public sealed class Simulation : ISimulationState
         _clock = new MotionClock(_motion?.TickRateHz ?? 1);
         _input = new byte[_motion?.InputSizeBytes ?? 0];
         _next = new byte[_motion?.StateSizeBytes ?? 0];
-        if (db.Definition.AllTables.Any(static table => table.IsControlled))
+        if (db.Definition.HasControlledRows)
             Rows = new RowSteps(this) { Changes = server is null ? null : [] };
-        if (db.Definition.SeatRules.Length > 0)
+        if (db.Definition.HasSeatRules)
             SeatRules = new SeatRules(this);
     }
 
