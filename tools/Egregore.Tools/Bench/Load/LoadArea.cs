@@ -22,6 +22,9 @@ public enum LoadPart
     /// <summary>Durable calls.</summary>
     Transfers,
 
+    /// <summary>The traffic of rigid bodies.</summary>
+    Bodies,
+
     /// <summary>What Colyseus holds of <see cref="Rpg"/> and <see cref="Crowd"/>.</summary>
     Colyseus,
 }
@@ -74,6 +77,7 @@ public sealed class LoadArea : IBenchArea
             LoadPart.Crowd => bench.LimitAsync(new OrchardHeroes(isCrowd: true), "crowd", "players"),
             LoadPart.Amoeba => bench.LimitAsync(new Amoebas(), "amoeba", "players"),
             LoadPart.Transfers => bench.TransfersAsync(),
+            LoadPart.Bodies => Task.FromResult<Measure[]>([.. BodyBytes.Measure(context)]),
             _ => bench.ColyseusAsync(),
         };
     }
