@@ -3,7 +3,7 @@ import type { GameDescription } from '../src/client/description';
 import { DrawnTable } from '../src/client/drawn';
 import type { Row } from '../src/client/rows';
 import { Timeline } from '../src/client/timeline';
-import { ChangeKind } from '../src/client/timing';
+import { CATCHING_UP, CORRECTED, DELAYED, EARLY, IMMEDIATE, TELEPORTED } from '../src/client/timing';
 
 const DELAY_MS = 150;
 
@@ -17,7 +17,7 @@ function drawing(smooth: string[], delayMs = DELAY_MS) {
     timeline,
     frame,
     table: timeline.tables[0]!,
-    change: (row: Row, atMs = 0, kind: number = atMs ? ChangeKind.Early : ChangeKind.Immediate, exists = true) =>
+    change: (row: Row, atMs = 0, kind: number = atMs ? EARLY : IMMEDIATE, exists = true) =>
       timeline.change(0, row, exists, { kind, atMs }),
   };
 }
@@ -30,10 +30,9 @@ function monsters() {
     change,
     timeline,
     put: (atMs: number, x: number, health?: number) => change(rowAt(x, health), atMs),
-    correct: (atMs: number, x: number) => change(rowAt(x), atMs, ChangeKind.Corrected),
-    receive: (atMs: number, x: number, health?: number, kind: number = ChangeKind.Delayed) =>
-      change(rowAt(x, health), atMs, kind),
-    remove: (atMs: number) => change({ id: 1 }, atMs, atMs ? ChangeKind.Delayed : ChangeKind.Immediate, false),
+    correct: (atMs: number, x: number) => change(rowAt(x), atMs, CORRECTED),
+    receive: (atMs: number, x: number, health?: number, kind: number = DELAYED) => change(rowAt(x, health), atMs, kind),
+    remove: (atMs: number) => change({ id: 1 }, atMs, atMs ? DELAYED : IMMEDIATE, false),
     draw(timeMs: number) {
       frame(timeMs);
       return (table.get(1)?.['at'] as { x: number } | undefined)?.x;
@@ -70,7 +69,7 @@ describe('the timeline', () => {
     receive(1_050, 10);
     remove(1_070);
     receive(1_100, 500);
-    receive(1_150, 900, 3, ChangeKind.Teleported);
+    receive(1_150, 900, 3, TELEPORTED);
     expect([1_025, 1_060, 1_080, 1_100, 1_140, 1_150].map(draw)).toEqual([5, 10, undefined, 500, 500, 900]);
   });
 
@@ -160,9 +159,9 @@ describe('smoothed fields', () => {
   });
 
   it.each([
-    [120, ChangeKind.Early],
-    [120, ChangeKind.CatchingUp],
-    [400, ChangeKind.CatchingUp],
+    [120, EARLY],
+    [120, CATCHING_UP],
+    [400, CATCHING_UP],
   ])('keep their course when prediction begins, and gain %i ms slowly (kind %i)', (gainMs, kind) => {
     const { change, receive, put, draw } = monsters();
     const [frameMs, tickMs, startMs] = [10, 30, 10_010];

@@ -1,6 +1,6 @@
 import type { Row } from './rows';
 import type { Table } from './table';
-import { ChangeKind, waits, type Timing } from './timing';
+import { CATCHING_UP, CORRECTED, EARLY, IMMEDIATE, TELEPORTED, waits, type Timing } from './timing';
 import { objectReader, type Read } from './values';
 
 /** How much longer than the delay a row's versions are kept, in case the clock lags. */
@@ -41,7 +41,7 @@ export class Smoother {
     const { kind, atMs } = timing;
     this.#readers ??= this.valuesOf(row).map((value) => this.#readerOf(value));
     if (!before && !waits(timing)) this.remove(key);
-    if (!before && !waits(timing) && kind !== ChangeKind.Early) return;
+    if (!before && !waits(timing) && kind !== EARLY) return;
     const values = this.#flatten(row, atMs, this.#values);
     const track = this.#tracks.get(key) ?? {
       versions: before ? this.#flatten(before, atMs - delayMs, []) : [...values],
@@ -52,13 +52,13 @@ export class Smoother {
     let same = 1;
     while (same < values.length && Object.is(values[same], track.versions[last + same])) same++;
     if (before && same === values.length) return;
-    if (kind === ChangeKind.Immediate) return this.remove(key);
+    if (kind === IMMEDIATE) return this.remove(key);
     this.#tracks.set(key, track);
-    if (kind === ChangeKind.Corrected) return this.#correct(track, atMs, GLIDE_MS);
+    if (kind === CORRECTED) return this.#correct(track, atMs, GLIDE_MS);
     // Only a predicted step can be due before the server's newest version.
-    const isOvertaking = kind === ChangeKind.Early && atMs < track.versions[last]!;
-    if (isOvertaking || kind === ChangeKind.CatchingUp) return this.#catchUp(track, atMs);
-    if (!before || kind === ChangeKind.Teleported) this.#holdUntil(track, atMs);
+    const isOvertaking = kind === EARLY && atMs < track.versions[last]!;
+    if (isOvertaking || kind === CATCHING_UP) return this.#catchUp(track, atMs);
+    if (!before || kind === TELEPORTED) this.#holdUntil(track, atMs);
     else this.#prepareMove(track, atMs, delayMs);
     this.#append(track, Math.max(this.#drawnMs, atMs - delayMs - SLACK_MS));
   }

@@ -1,5 +1,10 @@
-/** How the change of a row is drawn; see `ChangeKind` in C#. */
-export const ChangeKind = { Immediate: 0, Delayed: 1, Teleported: 2, Early: 3, Corrected: 4, CatchingUp: 5 } as const;
+// How the change of a row is drawn; see `ChangeKind` in C#. The bundler inlines constants, but no object's members.
+export const IMMEDIATE = 0;
+export const DELAYED = 1;
+export const TELEPORTED = 2;
+export const EARLY = 3;
+export const CORRECTED = 4;
+export const CATCHING_UP = 5;
 
 /** `atMs` is when the row's smoothed fields have their new values, on the clock by which they are drawn. */
 export interface Timing {
@@ -26,10 +31,10 @@ export interface DrawnTimes {
 /** After the server's clock was set back, a change must not wait for the old time to come again. */
 const WAIT_MS_MAX = 2_000;
 
-export const AT_ONCE: Timing = { kind: ChangeKind.Immediate, atMs: 0 };
+export const AT_ONCE: Timing = { kind: IMMEDIATE, atMs: 0 };
 
 /** Whether a change waits for the drawn time. */
-export const waits = ({ kind }: Timing) => kind === ChangeKind.Delayed || kind === ChangeKind.Teleported;
+export const waits = ({ kind }: Timing) => kind === DELAYED || kind === TELEPORTED;
 
 /** Whether a change of that server time is due. */
 export function haveReached(times: DrawnTimes, atMs: number, isInterpolated: boolean): boolean {

@@ -2,7 +2,7 @@ import type { CoreHost } from '../client/core';
 import { camelCase, type GameDescription, type TableDescription } from '../client/description';
 import { RowFormat, type Row } from '../client/rows';
 import { comparable, keyOf } from '../client/table';
-import { AT_ONCE, ChangeKind, type Timing } from '../client/timing';
+import { AT_ONCE, DELAYED, EARLY, type Timing } from '../client/timing';
 import { concat } from '../interop/bytes';
 import { RefusalCode } from '../wire/egregore_generated';
 import { EXPANSION_MAX, HAS_LAYOUT, PART_BITS, Reader, readRecord, Section, type Held } from './delta';
@@ -57,8 +57,8 @@ export class RowCache {
     const reader = new Reader(payload);
     const [isReset, ack, transaction] = [reader.byte(), reader.varint(), reader.varint()];
     const atMs = reader.varint();
-    const delayed = atMs ? { kind: ChangeKind.Delayed, atMs } : AT_ONCE;
-    const timingOf = ({ isOwn }: Held) => (isOwn && atMs ? { kind: ChangeKind.Early, atMs } : delayed);
+    const delayed = atMs ? { kind: DELAYED, atMs } : AT_ONCE;
+    const timingOf = ({ isOwn }: Held) => (isOwn && atMs ? { kind: EARLY, atMs } : delayed);
     reader.creditBytes = (isReset ? 0 : this.#creditBytes) + EXPANSION_MAX * payload.length;
     if (isReset) {
       this.sections.clear();
@@ -135,8 +135,8 @@ class CachedTable {
   /** Reports the last version of a deleted row. If the page never had the row, it comes and goes. */
   end(last: DataView, held: DataView | undefined, atMs: number): void {
     if (held && isSame(held, last)) return;
-    this.report(last, true, { kind: ChangeKind.Delayed, atMs: held ? atMs : atMs - BRIEF_MS });
-    if (!held) this.report(last, false, { kind: ChangeKind.Delayed, atMs });
+    this.report(last, true, { kind: DELAYED, atMs: held ? atMs : atMs - BRIEF_MS });
+    if (!held) this.report(last, false, { kind: DELAYED, atMs });
   }
 
   /** Reports the net changes in ascending order of keys, as in C#. */

@@ -3,7 +3,10 @@ import { storageOf } from '../client/values';
 import { concat, fromUtf8, viewOf } from '../interop/bytes';
 
 /** What a section has before its rows. The table's number is above these bits. */
-export const [HAS_LAYOUT, HAS_CLOCK, HAS_CELLS, HAS_TIMELINE] = [1, 2, 4, 8];
+export const HAS_LAYOUT = 1;
+export const HAS_CLOCK = 2;
+export const HAS_CELLS = 4;
+export const HAS_TIMELINE = 8;
 /** The numbers of one window of cells. */
 export const WINDOW_EDGES = 4;
 export const PART_BITS = 4;
