@@ -84,7 +84,7 @@ public static class ProtocolLimits
     /// <summary>
     /// The version in <see cref="Hello.Protocol"/>.
     /// </summary>
-    public const ushort Version = 13;
+    public const ushort Version = 14;
 
     /// <summary>A client at <see cref="PredictionLevel.None"/> gets its states and rows this often, in ms.</summary>
     public const int UnpredictedUpdateMs = 100;

@@ -96,7 +96,7 @@ public sealed class MovementAttackTests
         var old = new RawClient(world);
         old.Send(Kind.Hello, new Hello { Ticket = old.Ticket(), Protocol = 2 });
         var refusal = old.ReceiveUntilClosed();
-        Assert.Equal((RefusalCode.VersionMismatch, "this is line/1 with protocol 13"), (refusal.Code, refusal.Text));
+        Assert.Equal((RefusalCode.VersionMismatch, "this is line/1 with protocol 14"), (refusal.Code, refusal.Text));
         Assert.Equal(0, world.Sessions().Count);
     }
 

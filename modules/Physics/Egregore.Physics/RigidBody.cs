@@ -12,6 +12,11 @@ namespace Egregore.Physics;
 /// <remarks>
 /// All methods give the same result on every machine. A reducer that writes a body with a value out of range fails with
 /// an <see cref="ArgumentException"/> that names the value.
+/// <para>
+/// While physics moves a body in a replicated world, clients get its <see cref="Rotation"/> within one degree, and 0
+/// for <see cref="Velocity"/>, <see cref="Spin"/> and <see cref="Revision"/>. They get all of a body that is asleep,
+/// kinematic, a sensor or not moved yet.
+/// </para>
 /// </remarks>
 // Only the pose is smoothed: a change of velocity between two frames must not hold the drawn body back.
 [ManagedField(typeof(BodyTables), nameof(At), nameof(Rotation))]
@@ -178,6 +183,15 @@ public readonly record struct RigidBody(
     }
 
     internal bool IsDynamic => !IsKinematic && !IsSensor;
+
+    /// <summary>
+    /// Whether its pose comes from the solver. Only such a rotation is rounded: a kinematic body may be so large that
+    /// an error of a degree would shake its riders.
+    /// </summary>
+    internal bool IsMovedBySolver => IsDynamic && MovedAtMs != 0;
+
+    /// <summary>Whether clients get all of it.</summary>
+    internal bool IsSentExactly => IsAsleep || !IsMovedBySolver;
 
     /// <summary>The centre with its <see cref="Fraction"/>.</summary>
     internal Vec Centre => new(Fine(At.RawX, 22), Fine(At.RawY, 12), Fine(At.RawZ, 2));

@@ -50,7 +50,9 @@ public static class Rotation
             : Quaternion.Identity;
 
     /// <summary>The squared length, in double precision.</summary>
-    internal static double Norm(this Quaternion turn) => turn.Axis().Dot(turn.Axis()) + ((double)turn.W * turn.W);
+    internal static double Norm(this Quaternion turn) => turn.Dot(turn);
+
+    internal static double Dot(this Quaternion a, Quaternion b) => a.Axis().Dot(b.Axis()) + ((double)a.W * b.W);
 
     internal static Vec Axis(this Quaternion turn) => new(turn.X, turn.Y, turn.Z);
 }

@@ -94,7 +94,8 @@ public sealed class PrivateAttribute : Attribute;
 /// </summary>
 /// <remarks>
 /// The field is a <c>float</c>, a <c>double</c>, an integer of up to 32 bits, or a struct of these such as
-/// <see cref="Position"/>. Clients get at most two billion steps in either direction, and 0 for NaN.
+/// <see cref="Position"/>. Clients get at most two billion steps in either direction, and 0 for NaN. A smoothed
+/// quaternion is not extrapolated; its error is below four steps in radians.
 /// </remarks>
 /// <param name="step">Above 0. For a position, it is in units, and is rounded down to a power of two.</param>
 [AttributeUsage(AttributeTargets.Parameter)]
@@ -341,8 +342,12 @@ public sealed class EventAttribute : Attribute
 /// to 32 bits, or a struct of these such as <see cref="Position"/>. It cannot be nullable, or the key.
 /// </summary>
 /// <remarks>
-/// It also marks a field of a motion's state, which is then interpolated with the player's position, without that
-/// delay. Such a field is an integer of up to 32 bits. If it is unsigned, it wraps around like an angle.
+/// A quaternion turns along the shorter arc. In a replicated world, clients get it within one degree, unless it has a
+/// <see cref="PrecisionAttribute">precision</see>.
+/// <para>
+/// The attribute also marks a field of a motion's state, which is then interpolated with the player's position, without
+/// that delay. Such a field is an integer of up to 32 bits. If it is unsigned, it wraps around like an angle.
+/// </para>
 /// </remarks>
 [AttributeUsage(AttributeTargets.Parameter)]
 public sealed class SmoothAttribute : Attribute;

@@ -4,7 +4,7 @@ namespace Egregore.Modules;
 /// Marks a struct whose module manages the rows that contain it. A table can have one such field, and no scope.
 /// </summary>
 /// <param name="manager">
-/// A static class. Generated code calls <c>Add(table, get, with, handler)</c> to register such a table, and
+/// A static class. Generated code calls <c>Add(table, field, get, with, handler)</c> to register such a table, and
 /// <c>Blend(from, to, fraction, current)</c> to interpolate the field, if it has smoothed members.
 /// </param>
 /// <param name="smoothed">The members of the struct that clients interpolate.</param>

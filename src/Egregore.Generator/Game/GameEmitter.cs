@@ -242,8 +242,9 @@ internal static partial class GameEmitter
             {
                 var handler = table.Handler.Length > 0 ? $"(ctx, r, c) => @{table.Handler}(ctx, r, c)" : "null";
                 code.Line(
-                    $"{manager}.Add(_tableOf{table.Property}, static row => row.{field}, "
-                        + $"static (row, value) => row with {{ {field} = value }}, {handler});"
+                    $"{manager}.Add(_tableOf{table.Property}, \"{Smoothing.SchemaPath(field)}\", "
+                        + $"static row => row.{field}, static (row, value) => row with {{ {field} = value }}, "
+                        + $"{handler});"
                 );
             }
         }

@@ -178,10 +178,11 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
 
     private RowVersion Encode(TRow row, RowVersion? last, double[] motion, long stepMs)
     {
+        var isExact = _type.Coarse.IsExact(row);
         row = _type.ForClients(row);
         table.Database.Scratch.Clear();
         var bytes = table.Database.Scratch.GetSpan(row.SizeMax);
-        return Encoder.Encode(bytes[..row.Write(bytes)], last, motion, ClockMs, stepMs);
+        return Encoder.Encode(bytes[..row.Write(bytes)], isExact, last, motion, ClockMs, stepMs);
     }
 
     private void Update(Entry entry, TRow row, long stepMs)

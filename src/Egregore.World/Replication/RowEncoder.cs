@@ -34,6 +34,9 @@ internal sealed class RowEncoder
     private const int VelocityMax = 1 << 24;
 
     private readonly Source[] _sources;
+
+    // The lanes that hold the form of a rotation.
+    private readonly int[] _rotations;
     private readonly bool _alignsTailTo8;
     private readonly int[] _values;
     private readonly int[] _predicted;
@@ -78,6 +81,7 @@ internal sealed class RowEncoder
         (Lane Lane, Source Source)[] all = [.. smooth, .. velocities, .. others];
         Layout = new RowLayout(head, Array.ConvertAll(all, one => one.Lane), smooth.Count);
         _sources = Array.ConvertAll(all, one => one.Source);
+        _rotations = [.. Enumerable.Range(0, all.Length).Where(i => all[i].Lane.Type == LaneType.Rotation)];
         (_values, _predicted, _exact) = (new int[all.Length], new int[all.Length], new double[smooth.Count]);
     }
 
@@ -88,12 +92,19 @@ internal sealed class RowEncoder
         Quantized,
         Presence,
         Reference,
+
+        /// <summary>A part of a quaternion. No velocity predicts it, since that costs as much as it saves.</summary>
+        Rotation,
+
+        /// <summary>It is 0 unless the row's <see cref="CoarseField"/> is exact.</summary>
+        Omitted,
     }
 
     public RowLayout Layout { get; }
 
     /// <summary>Takes a row apart.</summary>
     /// <param name="row">Its FlatBuffer, as the generated code writes it.</param>
+    /// <param name="isExact">Whether clients get all of its <see cref="CoarseField"/>.</param>
     /// <param name="last">What clients hold of it; null for a new row.</param>
     /// <param name="motion">
     /// Two numbers for each smoothed lane, which this method keeps up to date: its exact value, and its last speed.
@@ -101,18 +112,33 @@ internal sealed class RowEncoder
     /// <param name="clockMs">The table's clock.</param>
     /// <param name="stepMs">How far that has advanced in this flush.</param>
     /// <returns><paramref name="last"/>, if clients predict the row well enough.</returns>
-    public RowVersion Encode(Span<byte> row, RowVersion? last, Span<double> motion, long clockMs, long stepMs)
+    public RowVersion Encode(
+        Span<byte> row,
+        bool isExact,
+        RowVersion? last,
+        Span<double> motion,
+        long clockMs,
+        long stepMs
+    )
     {
-        var tail = Split(row);
+        var tail = Split(row, isExact);
         var (count, isKnown) = (Layout.SmoothCount, last is not null);
         var isSameTail = last is not null && tail.SequenceEqual(last.Tail);
         Predict(last, clockMs);
+        foreach (var lane in _rotations)
+            PackRotation(lane, isExact && _sources[lane].IsCoarse);
         isKnown &= isSameTail && _values.AsSpan(2 * count).SequenceEqual(_predicted.AsSpan(2 * count));
         for (var i = 0; i < count; i++)
         {
             var (tolerance, velocity) = (_sources[i].Origin == Origin.Quantized ? 1 : 0, _predicted[count + i]);
             isKnown &= Math.Abs(_predicted[i] - _exact[i]) <= tolerance;
-            if (last is not null && stepMs > 0)
+            // An exact field has no velocity either, so that it cannot drift from where it has come to rest.
+            if (_sources[i].Origin is Origin.Rotation or Origin.None || (isExact && _sources[i].IsCoarse))
+            {
+                isKnown &= velocity == 0;
+                velocity = 0;
+            }
+            else if (last is not null && stepMs > 0)
             {
                 // A velocity is adopted once it has held for two steps, so a jump or a scuffle does not become one.
                 var speed = (_exact[i] - motion[i]) * 1_000 / stepMs;
@@ -187,23 +213,56 @@ internal sealed class RowEncoder
             isReal || step < 1 ? step
             : number.PerUnit == 1 ? Math.Floor(step)
             : Math.ScaleB(1, Math.ILogB(step));
-        var lanes = table.SmoothFields.Any(IsIn) ? smooth : others;
-        if (isReal ? step > 0 : step > 1 && number.Size <= 4)
+        var isSmooth = table.SmoothFields.Any(IsIn);
+        var lanes = isSmooth ? smooth : others;
+        var origin = table.Coarse.Omitted.Any(IsIn) ? Origin.Omitted : Origin.Exact;
+        var source = new Source(slot, number.Offset, origin, IsCoarse: IsIn(table.Coarse.Name));
+        // The clients of a rollback room compute with its simulated tables, so those are not rounded by default.
+        if (number.QuaternionPart is { } part && isSmooth && !table.IsSimulated)
         {
-            lanes.Add((new(type, offset, step), new(slot, number.Offset, Origin.Quantized)));
+            smooth.Add((new(LaneType.None, offset), source with { Origin = Origin.Rotation }));
+            var form = new Lane(LaneType.Rotation, offset - (part * sizeof(float)), SmallestThree.StepFor(step));
+            if (part == SmallestThree.Parts - 1)
+                smooth.Add((form, source with { Origin = Origin.None }));
+        }
+        else if (isReal ? step > 0 : step > 1 && number.Size <= 4)
+        {
+            lanes.Add((new(type, offset, step), source with { Origin = Origin.Quantized }));
         }
         else if (type <= LaneType.Int32 && number.Size <= 4)
         {
-            lanes.Add((new(type, offset), new(slot, number.Offset, Origin.Exact)));
+            lanes.Add((new(type, offset), source));
         }
         else
         {
-            // Its bits, which no velocity predicts.
+            // Its bits, which no velocity predicts. Only the low half of a time advances with the table's clock.
             for (var at = 0; at < number.Size; at += 4)
-                others.Add((new(LaneType.Int32, offset + at), new(slot, number.Offset + at, Origin.Exact)));
+            {
+                lanes = at == 0 && number.Path == table.Coarse.Time ? smooth : others;
+                lanes.Add((new(LaneType.Int32, offset + at), source with { Offset = number.Offset + at }));
+            }
         }
 
         bool IsIn(string field) => $"{number.Path}.".StartsWith($"{field}.", StringComparison.Ordinal);
+    }
+
+    /// <summary>Replaces the bits of a quaternion with its smallest three, unless clients already have it.</summary>
+    /// <param name="lane">The lane of its form.</param>
+    /// <param name="isExact">Whether to keep the bits in any case.</param>
+    private void PackRotation(int lane, bool isExact)
+    {
+        var (first, step) = (lane - SmallestThree.Parts, Layout.Lanes[lane].Step);
+        var parts = _values.AsSpan(first, SmallestThree.Parts);
+        var rotation = SmallestThree.Unpack(parts, SmallestThree.Exact, step);
+        var isKnown = rotation == SmallestThree.Unpack(_predicted.AsSpan(first), _predicted[lane], step);
+        if (isExact)
+            _values[lane] = SmallestThree.Exact;
+        else if (isKnown)
+            _predicted.AsSpan(first..(lane + 1)).CopyTo(_values.AsSpan(first));
+        else
+            _values[lane] = SmallestThree.Pack(rotation, step, parts);
+        for (var i = first; i <= lane; i++)
+            _exact[i] = _values[i];
     }
 
     private void Predict(RowVersion? version, long clockMs)
@@ -217,7 +276,7 @@ internal sealed class RowEncoder
     }
 
     /// <summary>Reads the lanes, and returns the tail. It may overwrite the bytes before that.</summary>
-    private Span<byte> Split(Span<byte> row)
+    private Span<byte> Split(Span<byte> row, bool isExact)
     {
         var table = BinaryPrimitives.ReadInt32LittleEndian(row);
         var vtable = row[(table - BinaryPrimitives.ReadInt32LittleEndian(row[table..]))..];
@@ -226,15 +285,16 @@ internal sealed class RowEncoder
         var tailAt = _alignsTailTo8 ? end & ~7 : Math.Min((end + 3) & ~3, row.Length);
         for (var i = 0; i < _sources.Length; i++)
         {
-            var ((slot, offset, origin), lane) = (_sources[i], Layout.Lanes[i]);
+            var ((slot, offset, origin, _), lane) = (_sources[i], Layout.Lanes[i]);
             var field = origin != Origin.None && slot < vtable.Length ? vtable[slot] | (vtable[slot + 1] << 8) : 0;
             var at = table + field + offset;
             var value =
-                field == 0 ? 0
+                field == 0 || (origin == Origin.Omitted && !isExact) ? 0
                 : origin == Origin.Presence ? 1
                 : origin == Origin.Reference
                     ? at + BinaryPrimitives.ReadInt32LittleEndian(row[at..]) - tailAt + Layout.HeadBytes - lane.Offset
-                : origin == Origin.Exact ? Read(lane.Type, row[at..])
+                : origin == Origin.Rotation ? Read(LaneType.Int32, row[at..])
+                : origin != Origin.Quantized ? Read(lane.Type, row[at..])
                 : Math.Clamp(Read(lane.Type, row[at..]) / lane.Step, int.MinValue, int.MaxValue);
             // NaN has no multiple of a step.
             value = double.IsNaN(value) ? 0 : value;
@@ -260,6 +320,9 @@ internal sealed class RowEncoder
             _ => BinaryPrimitives.ReadDoubleLittleEndian(bytes),
         };
 
-    /// <summary>Where a lane comes from: its field's place in the vtable, and its offset within that field.</summary>
-    private readonly record struct Source(int Slot, int Offset, Origin Origin);
+    /// <summary>
+    /// Where a lane comes from: its field's place in the vtable, its offset within that field, and whether that is the
+    /// table's <see cref="CoarseField"/>.
+    /// </summary>
+    private readonly record struct Source(int Slot, int Offset, Origin Origin, bool IsCoarse = false);
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using Egregore.World.Journal;
 
 namespace Egregore.World.Replication;
@@ -6,7 +7,7 @@ namespace Egregore.World.Replication;
 /// <summary>How a lane's value is stored in a row.</summary>
 internal enum LaneType : byte
 {
-    /// <summary>It is not stored: the lane is a velocity.</summary>
+    /// <summary>It is not stored by itself: the lane is a velocity, or a part of a rotation.</summary>
     None,
     Int8,
     UInt8,
@@ -16,6 +17,11 @@ internal enum LaneType : byte
     UInt32,
     Float32,
     Float64,
+
+    /// <summary>
+    /// The form of a quaternion, whose parts are the four lanes before it; see <see cref="SmallestThree"/>.
+    /// </summary>
+    Rotation,
 }
 
 /// <summary>One number of a row. Its value times the step is stored at the offset.</summary>
@@ -65,6 +71,9 @@ internal sealed class RowLayout(byte[] template, Lane[] lanes, int smoothCount)
             var step = (type & HasStep) == 0 ? 1 : BitConverter.Int64BitsToDouble(reader.Int64());
             lanes[i] = new Lane((LaneType)(type & ~HasStep), offset, step);
             if (offset > template.Length - SizeOf(lanes[i].Type))
+                return null;
+            var isRotation = i >= SmallestThree.Parts && step is >= SmallestThree.StepMin and <= SmallestThree.StepMax;
+            if (lanes[i].Type == LaneType.Rotation && !isRotation)
                 return null;
         }
 
@@ -140,6 +149,10 @@ internal sealed class RowLayout(byte[] template, Lane[] lanes, int smoothCount)
                 case LaneType.Float64:
                     BinaryPrimitives.WriteDoubleLittleEndian(row[offset..], value);
                     break;
+                case LaneType.Rotation:
+                    var rotation = SmallestThree.Unpack(values[(i - SmallestThree.Parts)..], values[i], step);
+                    MemoryMarshal.Write(row[offset..], in rotation);
+                    break;
             }
         }
     }
@@ -151,6 +164,7 @@ internal sealed class RowLayout(byte[] template, Lane[] lanes, int smoothCount)
             <= LaneType.UInt8 => 1,
             <= LaneType.UInt16 => 2,
             <= LaneType.Float32 => 4,
+            LaneType.Rotation => SmallestThree.Parts * sizeof(float),
             _ => 8,
         };
 }

@@ -105,6 +105,13 @@ public abstract class TableDefinition
     /// <summary>By the schema's name of a field: the step to which clients get it rounded.</summary>
     internal Dictionary<string, double> Precisions { get; } = [];
 
+    /// <summary>A simulated table has none, because the clients of a rollback room compute with its rows.</summary>
+    internal CoarseField Coarse
+    {
+        get => IsSimulated ? CoarseField.None : field;
+        private protected set;
+    } = CoarseField.None;
+
     private protected bool IsAtomic { get; set; }
 
     private protected bool IsDeclaredFast { get; set; }
@@ -497,6 +504,18 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         Open();
         Precisions[field] = step;
         return this;
+    }
+
+    /// <summary>Sends less of a managed field while its module moves it. All names are the schema's.</summary>
+    /// <param name="field">The field.</param>
+    /// <param name="isExact">Whether clients get all of a row's field. Otherwise its rotations are rounded.</param>
+    /// <param name="omitted">The members that are 0 on clients unless the field is exact.</param>
+    /// <param name="time">The <c>long</c> member with the server time of the last move, in milliseconds.</param>
+    public void SendCoarsely(string field, Func<TRow, bool> isExact, string[] omitted, string time)
+    {
+        Open();
+        var paths = Array.ConvertAll(omitted, member => $"{field}.{member}");
+        Coarse = new CoarseField(field, row => isExact((TRow)row), paths, $"{field}.{time}");
     }
 
     /// <summary>Keeps some fields on the server.</summary>

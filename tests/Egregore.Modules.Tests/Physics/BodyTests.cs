@@ -1,6 +1,8 @@
 using Egregore.Physics.Internal;
 using Egregore.Tasks;
 using Egregore.Testing;
+using Egregore.Tools.Bench;
+using Egregore.Tools.Bench.Load;
 using static Egregore.Physics.Tests.Yard;
 
 namespace Egregore.Physics.Tests;
@@ -214,6 +216,28 @@ public sealed class BodyTests
         }
 
         Assert.All(drawn.Zip(drawn.Skip(1), (a, b) => b - a), step => Assert.InRange(step, 0.08, 0.3));
+    }
+
+    [Fact]
+    public void A_body_whose_quaternion_changes_its_sign_is_drawn_still()
+    {
+        var body = Box(2, 2) with { Rotation = Rotation.FromAngle(5_000) };
+        var flipped = body with { Rotation = -body.Rotation };
+
+        Assert.Equal(body.Rotation, BodyTables.Blend(body, flipped, 0.5, flipped).Rotation);
+    }
+
+    [Fact]
+    public void An_update_of_a_tumbling_cube_takes_at_most_twelve_bytes()
+    {
+        var context = new BenchContext("", _ => { }) { IsQuick = true };
+
+        var figures = BodyBytes.Measure(context).ToDictionary(measure => measure.Name, measure => measure.Value!.Value);
+
+        Assert.InRange(figures["load.body_bytes"], 1, 12);
+        Assert.InRange(figures["load.body_rate"], 9.5, 10.5);
+        Assert.InRange(figures["load.body_error_cm"], 0, 1);
+        Assert.InRange(figures["load.body_error_degrees"], 0, 1);
     }
 
     [Fact]

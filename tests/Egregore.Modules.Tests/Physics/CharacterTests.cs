@@ -455,7 +455,10 @@ public sealed class CharacterTests
         foreach (var side in (int[])[1, -1])
         {
             ada.Call(Calls.Go(Position.At(3 * side, 3.2)));
-            world.Advance(seconds: 5);
+            world.Advance(seconds: 0.2);
+            var corrections = ada.Corrections;
+            world.Advance(seconds: 4.8);
+            Assert.Equal(corrections, ada.Corrections);
             Assert.Equal(-0.15 * side, world.Prop(1).Rotation.Z, 0.02);
             Assert.InRange(ada.Position.Y, 1, 1.4);
             Assert.True(ada.State<CharacterState>().IsGrounded);

@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Reflection;
+using Egregore.Protocol;
 using Egregore.Testing;
 using static Egregore.Physics.Tests.Course;
 
@@ -51,6 +52,37 @@ public sealed class NetcodeTests
         );
         Assert.InRange(world.Prop(5).At.DistanceTo(110, 0.56, 10), 0, 0.2);
         AssertAgrees(world, ada);
+    }
+
+    [Theory]
+    [MemberData(nameof(Netcodes))]
+    public void Only_a_replicated_body_is_sent_coarsely_and_only_until_it_rests(Netcode netcode)
+    {
+        var (world, ada) = Open(netcode);
+        // So she gets rows in a rollback room too.
+        ada.Prediction.Fixed = PredictionLevel.None;
+        var box = RigidBody.Box(Position.At(0, 6), 1, 1, 1) with { Spin = Position.At(3, 4, 5) };
+        ada.Call(Calls.Put(1, box with { At = Position.At(9, 6), IsKinematic = true }));
+        ada.Call(Calls.Put(2, box));
+        HashSet<RigidBody> frames = [];
+        for (var i = 0; i < 60; i++)
+        {
+            frames.UnionWith([world.Prop(1), world.Prop(2)]);
+            world.Advance(seconds: 0.01);
+        }
+
+        Assert.Contains(ada.Sees<Prop>(1)!.Body, frames);
+        var seen = ada.Sees<Prop>(2)!.Body;
+        Assert.Equal(netcode == Netcode.Rollback, frames.Contains(seen));
+        var frame = frames.Single(one => !one.IsKinematic && one.MovedAtMs == seen.MovedAtMs);
+        Assert.Equal(frame.At, seen.At);
+        Assert.InRange((frame.Rotation - seen.Rotation).Length(), 0, double.DegreesToRadians(1) / 2);
+        Assert.Equal(netcode == Netcode.Rollback ? frame.Spin : default, seen.Spin);
+
+        ada.Call(Calls.Remove(1));
+        world.AdvanceUntil(() => world.Prop(2).IsAsleep);
+        AssertAgrees(world, ada);
+        AssertAgrees(world, world.Join("Bob"));
     }
 
     [Theory]

@@ -140,6 +140,7 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
             .Where(briefing => device.IsOwn(briefing.Player) && Secrets.TeamOf(briefing.Player) is not null);
         var rumours = ServerRows.In<Secrets.Rumour>(db).Where(rumour => device.IsOwn(rumour.Player));
         var flock = ServerRows.In<Flocks.Sheep>(db).ToDictionary(sheep => sheep.Id);
+        var crates = ServerRows.In<Crates.Crate>(db).ToDictionary(crate => crate.Token);
         var homes = server.Owned<Economy.Purse>().Where(one => ServerRows.RoomOf(one.World) == device.Room);
         var sights = SightsOf(device, player, world);
         return Whole<Economy.Purse>()
@@ -152,6 +153,8 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
             ?? Whole<SecondArchive.SecondAlbum>()
             ?? Compare(device.Draw(), ServerRows.In<Sparks.Flare>(db), _ => true)
             ?? Compare(ServerRows.In<Flocks.Sheep>(client).Select(Unrounded), flock.Values, sheep => IsNear(sheep.At))
+            // Only a body at rest is exact.
+            ?? Compare(ServerRows.In<Crates.Crate>(client).Where(IsAtRest), crates.Values, _ => false)
             ?? Part<Economy.Pile>(pile => IsNear(pile.At))
             ?? Part<Foragers.Berry>(berry => IsNear(berry.At))
             ?? Part<Timers.Tree>(tree => IsNear(tree.At))
@@ -196,6 +199,8 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
                     At = exact.At,
                 }
                 : seen;
+
+        bool IsAtRest(Crates.Crate seen) => crates.GetValueOrDefault(seen.Token) is not { Body.IsAsleep: false };
 
         bool IsSeated(PeerId seat) =>
             !player.ClientCore.IsSpectator

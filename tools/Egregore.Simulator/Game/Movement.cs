@@ -271,7 +271,7 @@ internal sealed partial class Crates : GameSystem
     {
         Economy.Record(ctx, token);
         var body = RigidBody.Sphere(at, radius: 1) with { Velocity = Position.At(12, 5), Damping = 2 };
-        Tossed.Insert(new Crate(token, body));
+        Tossed.Insert(new Crate(token, body with { Spin = Position.At(0, 0, 3) }));
     }
 }
 

@@ -14,7 +14,7 @@ import { VisiblePlayers } from './visible';
 import { Inputs } from './inputs';
 
 // Matches `ProtocolLimits` in C#.
-const PROTOCOL = 13;
+const PROTOCOL = 14;
 const CHAT_BYTES_MAX = 1_024;
 const REASON_BYTES_MAX = 200;
 const MODULE_BYTES_MAX = 60_000;

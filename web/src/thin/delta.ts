@@ -21,7 +21,7 @@ const TAIL_BYTES_MAX = 2 << 20;
 export const EXPANSION_MAX = 256;
 const NO_TAIL = new Uint8Array();
 
-/** By a lane's type: how it is stored, and its range. Type 0 is a velocity, which is not stored. */
+/** By a lane's type: how it is stored, and its range. Type 0 is not stored, and 9 is a rotation. */
 const TYPES = [
   undefined,
   ...(['byte', 'ubyte', 'short', 'ushort', 'int', 'uint', 'float', 'double'] as const).map(storageOf),
@@ -155,6 +155,13 @@ export class Section {
     row.view ??= viewOf(concat([this.#template, tail]));
     for (let i = 0; i < row.staleLanes; i++) {
       const { type, offset, step } = this.#lanes[i]!;
+      // The form of a rotation, whose parts are the four lanes before it; see SmallestThree.cs.
+      for (let k = 0; !type && step < 1 && k < 4; k++) {
+        const before = row.view.getInt32(offset + 4 * k, true);
+        if (values[i]) row.view.setFloat32(offset + 4 * k, partOf(values, i, k, step), true);
+        else row.view.setInt32(offset + 4 * k, values[i - 4 + k]!, true);
+        isChanged ||= before !== row.view.getInt32(offset + 4 * k, true);
+      }
       if (!type) continue;
       const before: unknown = isChanged || type.get.call(row.view, offset, true);
       // Dead reckoning and rounding can leave a field's range.
@@ -203,6 +210,14 @@ export class Section {
     }
     this.clockMs = clockMs;
   }
+}
+
+/** Part `k` of a rounded rotation, whose form is in lane `i`. */
+function partOf(values: number[], i: number, k: number, step: number): number {
+  if (k !== (values[i]! & 3)) return values[i - 4 + k]! * step;
+  let rest = 1;
+  for (let k = 0; k < 4; k++) rest -= (values[i - 4 + k]! * step) ** 2;
+  return Math.sqrt(Math.max(0, rest)) * (values[i]! >> 2);
 }
 
 export function readRecord(reader: Reader, row: Held): void {

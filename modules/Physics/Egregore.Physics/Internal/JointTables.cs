@@ -10,11 +10,13 @@ public static class JointTables
 {
     /// <summary>Makes the rows of a table joints.</summary>
     /// <param name="table">The table, which is still being registered.</param>
+    /// <param name="field">Unused, since clients get all of a joint.</param>
     /// <param name="jointOf">Reads the field.</param>
     /// <param name="with">Unused, since physics never changes a joint.</param>
     /// <param name="handler">Always null.</param>
     public static void Add<TRow, TKey>(
         TableDefinition<TRow, TKey> table,
+        string field,
         Func<TRow, Joint> jointOf,
         Func<TRow, Joint, TRow> with,
         object? handler

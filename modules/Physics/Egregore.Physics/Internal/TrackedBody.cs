@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using Egregore.World;
+using Egregore.World.Replication;
 
 namespace Egregore.Physics.Internal;
 
@@ -25,6 +26,12 @@ public sealed class TrackedBody(Table table, object row, Surroundings surroundin
     private readonly Solid _solid = new();
     private RigidBody _body;
     private bool _isSolidStale;
+
+    /// <summary>
+    /// The rotation that players collide with. It is rounded like the one that clients get, so they predict exactly. It
+    /// stays rounded during sleep, because clients never learn of a sleep that ends before the next delta.
+    /// </summary>
+    private Quaternion _solidRotation;
 
     /// <summary>A cube that contains it in any rotation.</summary>
     private Extent _around;
@@ -65,6 +72,7 @@ public sealed class TrackedBody(Table table, object row, Surroundings surroundin
         if (Kind.BodyOf(Row).MovedAtMs <= deleted.Body.MovedAtMs)
             return;
         (_body, _solidSinceMs) = (deleted.Body, deleted._solidSinceMs);
+        _solidRotation = deleted._solidRotation;
         _poses.Clear();
         _poses.AddRange(deleted._poses);
     }
@@ -72,7 +80,10 @@ public sealed class TrackedBody(Table table, object row, Surroundings surroundin
     internal void Update(object row)
     {
         var before = Body;
+        var rotationBefore = _solidRotation;
         (Row, _body) = (row, Kind.BodyOf(row));
+        var isRounded = Body.IsMovedBySolver && !table.Definition.IsSimulated;
+        _solidRotation = isRounded ? SmallestThree.Round(Body.Rotation) : Body.Rotation;
         IsDynamic = _body.IsDynamic;
         var radius = DeterministicMath.ToInt(new Vec(_body.Size).Length / 2 * Extent.PerUnit) + 2;
         var (x, y, z) = (_body.At.RawX << 4, _body.At.RawY << 4, _body.At.RawZ << 4);
@@ -86,12 +97,12 @@ public sealed class TrackedBody(Table table, object row, Surroundings surroundin
         if (StopsPlayers && Body.MovedAtMs > before.MovedAtMs && before.Mass > 0)
         {
             if (_poses.Count == 0)
-                _poses.Add(new Pose(before));
-            _poses.Add(new Pose(Body));
+                _poses.Add(new Pose(before, rotationBefore));
+            _poses.Add(new Pose(Body, _solidRotation));
             while (_poses.Count > PosesMax || _poses[1].SinceMs < Body.MovedAtMs - HistoryMs)
                 _poses.RemoveAt(0);
         }
-        else if (Body.At != before.At || Body.Rotation != before.Rotation || Body.MovedAtMs != before.MovedAtMs)
+        else if (Body.At != before.At || _solidRotation != rotationBefore || Body.MovedAtMs != before.MovedAtMs)
         {
             _poses.Clear();
         }
@@ -166,7 +177,7 @@ public sealed class TrackedBody(Table table, object row, Surroundings surroundin
     public (Position At, Quaternion Rotation) PoseAt(long timeMs)
     {
         if (_poses.Count == 0 || timeMs >= Body.MovedAtMs)
-            return (Body.At, Body.Rotation);
+            return (Body.At, _solidRotation);
         var next = _poses.Count - 1;
         while (next > 1 && _poses[next - 1].SinceMs > timeMs)
             next--;

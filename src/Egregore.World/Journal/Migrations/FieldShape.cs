@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
+using System.Numerics;
 using Egregore.World.Replication;
 
 namespace Egregore.World.Journal;
@@ -112,12 +113,16 @@ internal sealed class FieldShape
         {
             var name = Declared!.Name.Split('.')[^1];
             perUnit = name == nameof(Position) ? Position.RawPerUnit : 1;
+            var isQuaternion =
+                name == nameof(Quaternion)
+                && Declared.Members.Select(member => member.Type).SequenceEqual(["float", "float", "float", "float"]);
             return _fields
                 .SelectMany(
                     (field, i) =>
                         field.Shape.Numbers($"{path}.{Declared.Members[i].Name}", offset + field.Offset, perUnit)
                 )
-                .Select(number => number with { Struct = number.Struct ?? name });
+                .Select(number => number with { Struct = number.Struct ?? name })
+                .Select((number, i) => isQuaternion ? number with { QuaternionPart = i } : number);
         }
 
         var type = (_encoding, Size) switch
@@ -196,5 +201,8 @@ internal sealed class FieldShape
     {
         /// <summary>The name of the innermost struct that holds it, if any.</summary>
         public string? Struct { get; init; }
+
+        /// <summary>Its index in a quaternion, if it is in one.</summary>
+        public int? QuaternionPart { get; init; }
     }
 }

@@ -1,6 +1,8 @@
+using System.Numerics;
+
 namespace Egregore.Server.Tests.Conversations;
 
-/// <summary>A game with every type of key, and with owned, transient and spatial rows.</summary>
+/// <summary>A game with every type of key, and with owned, transient, spatial and smoothed rows.</summary>
 public sealed partial class Bazaar : Game
 {
     [Table]
@@ -24,6 +26,9 @@ public sealed partial class Bazaar : Game
     [Table]
     public partial record Flag([Key] bool Id);
 
+    [Table]
+    public partial record Sign([Key] int Id, [Smooth] Quaternion Turn, [Smooth, Precision(0.001)] Quaternion Fine);
+
     [Event]
     public partial record Opened(int Id);
 
@@ -39,6 +44,9 @@ public sealed partial class Bazaar : Game
 
     [Reducer(BytesMax = 300_000)]
     private string Echo(ReducerContext ctx, string text) => text;
+
+    [Reducer]
+    private void Swing(ReducerContext ctx, Quaternion turn) => Signs.Put(new(0, turn, turn));
 
     [Reducer]
     private int Open(ReducerContext ctx, int id, string text)

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Text.Json;
 using Egregore.EndToEnd.Tests;
 using Egregore.Internal;
@@ -79,6 +80,14 @@ public sealed class ConversationTests
             run.Bob.Say("Hello\tAda");
             run.World.Advance(0.3);
             run.Bob.Stop();
+        });
+        yield return Script("rotations that omit each part, and other quaternions", run =>
+        {
+            Quaternion[] turns = [new(1, 2, 3, 9), new(1, 2, -9, 3), new(-1, 9, 2, 3), new(-9, 1, 2, -3)];
+            foreach (var turn in turns.Select(Quaternion.Normalize).Concat([turns[0], default, Quaternion.Identity]))
+            {
+                run.Bob.Call(Calls.Swing(turn));
+            }
         });
         yield return Script("a resumed session", run => run.Disconnect(1));
         yield return Script("an expired session", run => run.Disconnect(40));
