@@ -304,7 +304,15 @@ internal sealed class WorldParts
             // Measurements.
             Load = new LoadMonitor(settings, transactor, Loop, Sessions, Shedder, Zone, Pace, Log);
             LateTicks = new LateTicks(settings, Loop, transactor.Profile, Log);
-            Meter = new WorldMeter(settings.RoomName, Loop, LateTicks, Sessions, motion.Bodies, services.Activity, time.NowMs());
+            Meter = new WorldMeter(
+                settings.RoomName,
+                Loop,
+                LateTicks,
+                Sessions,
+                motion.Bodies,
+                services.Activity,
+                time.NowMs()
+            );
             if (!OperatingSystem.IsBrowser() && setup.HostReports is { } reports)
             {
                 Statistics = new WorldStatistics(

@@ -14,7 +14,8 @@ internal sealed class RoomClock : TimeProvider
     private readonly TimeProvider _server;
     private readonly TimeSpan _ahead;
 
-    private RoomClock(TimeProvider server, int aheadMs) => (_server, _ahead) = (server, TimeSpan.FromMilliseconds(aheadMs));
+    private RoomClock(TimeProvider server, int aheadMs) =>
+        (_server, _ahead) = (server, TimeSpan.FromMilliseconds(aheadMs));
 
     public override long TimestampFrequency => _server.TimestampFrequency;
 

@@ -87,7 +87,8 @@ internal sealed unsafe class EpollReceiver : IDisposable
         _ = close(_epoll);
     }
 
-    private bool IsDrained(TimeSpan age, long now) => Stopwatch.GetElapsedTime(Volatile.Read(ref _drainedAt), now) < age;
+    private bool IsDrained(TimeSpan age, long now) =>
+        Stopwatch.GetElapsedTime(Volatile.Read(ref _drainedAt), now) < age;
 
     private void Watch(int descriptor)
     {

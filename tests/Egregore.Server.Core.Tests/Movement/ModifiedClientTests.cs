@@ -192,7 +192,14 @@ public sealed class ModifiedClientTests
 
         public void Connect(bool resumes)
         {
-            _connection = new(_world.World(null).Router, _world.Server!.Port, this, Attacker, _world.Clock, _world.Random);
+            _connection = new(
+                _world.World(null).Router,
+                _world.Server!.Port,
+                this,
+                Attacker,
+                _world.Clock,
+                _world.Random
+            );
             var ticket = _world.Server!.Services.Tickets.IssueFor(Id);
             Send(Kind.Hello, new Hello { Ticket = ticket, Session = resumes ? _session : 0 }.ToArray());
         }

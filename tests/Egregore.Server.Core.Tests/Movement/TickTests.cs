@@ -171,7 +171,11 @@ public sealed partial class TickTests
         // Eve's inputs arrive at each millisecond of a tick, so some just miss theirs.
         static List<int> Play(int delayMs)
         {
-            var options = new TestWorldOptions { DatagramDelayMs = delayMs, Network = new() { LatencyMs = 10 } };
+            var options = new TestWorldOptions
+            {
+                DatagramDelayMs = delayMs,
+                Network = new() { LatencyMs = 10 },
+            };
             var world = new TestWorld(() => new Hopper { TickRateHz = 20 }, options: options);
             var eve = RawClient.Join(world);
             eve.Send(Kind.Signal, new Signal { Type = SignalType.Offer });

@@ -21,7 +21,14 @@ internal sealed class RawClient : IVirtualClient
     public RawClient(TestWorld world, EcdsaP256? key = null, string? room = null, string? address = null)
     {
         (_world, Key) = (world, key ?? world.Random.NextKey());
-        Connection = new(world.World(room).Router, world.Server!.Port, this, address ?? world.NextAddress(), world.Clock, world.Random);
+        Connection = new(
+            world.World(room).Router,
+            world.Server!.Port,
+            this,
+            address ?? world.NextAddress(),
+            world.Clock,
+            world.Random
+        );
     }
 
     public EcdsaP256 Key { get; }

@@ -228,7 +228,14 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
         _connection = null;
         if (HasSettled || World.Server?.TryOpen(world) is not { } authority)
             return;
-        var connection = _connection = new(authority.Router, World.Server!.Port, this, address, World.Clock, World.Random);
+        var connection = _connection = new(
+            authority.Router,
+            World.Server!.Port,
+            this,
+            address,
+            World.Clock,
+            World.Random
+        );
         Send(Kind.Hello, (hello with { Ticket = World.Server.Services.Tickets.IssueFor(Id) }).ToArray());
         KeepAlive(connection);
     }

@@ -26,7 +26,8 @@ internal sealed class BenchCommand : Command
     };
     private readonly Option<bool> _quick = new("--quick")
     {
-        Description = "cluster, frames, lines, load, net, phone, play, world: a short run, which only shows that it works",
+        Description =
+            "cluster, frames, lines, load, net, phone, play, world: a short run, which only shows that it works",
     };
     private readonly Option<string?> _part = new("--part")
     {

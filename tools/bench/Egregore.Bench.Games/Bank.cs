@@ -20,5 +20,6 @@ public sealed partial class Bank : Game
         Add(to, coins);
     }
 
-    private static void Add(int id, int coins) => Accounts.Put(new Account(id, (Accounts.Find(id)?.Coins ?? 0) + coins));
+    private static void Add(int id, int coins) =>
+        Accounts.Put(new Account(id, (Accounts.Find(id)?.Coins ?? 0) + coins));
 }

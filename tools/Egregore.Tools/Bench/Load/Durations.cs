@@ -13,7 +13,8 @@ internal sealed class Durations
 
     public long Count => Counts.Sum(count => (long)count);
 
-    public void Add(double ms) => Interlocked.Increment(ref Counts[(int)Math.Clamp(ms * BucketsPerMs, 0, Counts.Length - 1)]);
+    public void Add(double ms) =>
+        Interlocked.Increment(ref Counts[(int)Math.Clamp(ms * BucketsPerMs, 0, Counts.Length - 1)]);
 
     public void Add(Durations other)
     {

@@ -99,7 +99,12 @@ public sealed class LoadArea : IBenchArea
             [
                 Held($"load.{name}_{unit}", unit, limit),
                 await CompareWithFloorAsync($"load.{name}_floor", scenario, limit),
-                Measure.Alone($"load.{name}_tail", "x", evenness, $"a tick's 99th percentile over its median, at {calm}"),
+                Measure.Alone(
+                    $"load.{name}_tail",
+                    "x",
+                    evenness,
+                    $"a tick's 99th percentile over its median, at {calm}"
+                ),
             ];
         }
 
@@ -153,7 +158,8 @@ public sealed class LoadArea : IBenchArea
         private async Task<Measure> CompareWithFloorAsync(string name, Scenario scenario, LimitStep step)
         {
             var floor = await Floor.MeasureAsync(context, scenario, step, cancellation);
-            var note = $"our CPU time over the floor's, at {step.Load}: {step.Cpu.Server:0.#%} and {floor:0.#%} of a core";
+            var note =
+                $"our CPU time over the floor's, at {step.Load}: {step.Cpu.Server:0.#%} and {floor:0.#%} of a core";
             return Measure.Alone(name, "x", step.Cpu.Server / floor, note);
         }
 

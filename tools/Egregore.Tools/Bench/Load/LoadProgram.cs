@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Runtime.Versioning;
 using System.Text.Json;
 using Egregore.Bench.Banking;
 using Egregore.Client;
@@ -34,6 +35,7 @@ internal sealed record ServerReport(
 internal sealed record Spawn(ulong High, ulong Low, double X, double Y);
 
 /// <summary>The processes of <c>bench load</c>. <c>crowd-colyseus.mjs</c> has their twins.</summary>
+[SupportedOSPlatform("linux")]
 internal static class LoadProgram
 {
     /// <summary>The line that asks a bank for the coins of its tellers, followed by the sum of all accounts.</summary>
@@ -61,7 +63,7 @@ internal static class LoadProgram
             if (line == Audit)
                 world.Requests.Post(() => WriteCoins(world), Console.Error.WriteLine);
             else if (line.Length > 0)
-                world.Requests.Post(() => Store(world, JsonSerializer.Deserialize<Spawn>(line)!), Console.Error.WriteLine);
+                world.Requests.Post(() => Store(world, line), Console.Error.WriteLine);
             else
                 Console.WriteLine(JsonSerializer.Serialize(Report(ticks)));
         }
@@ -113,7 +115,12 @@ internal static class LoadProgram
         {
             // So that a smaller step has fewer rooms.
             Football => options with { RoomSleepSeconds = 1 },
-            Bank => options with { CallsPerSecond = 100_000, MessagesPerSecond = 100_000, BytesPerSecond = 100_000_000 },
+            Bank => options with
+            {
+                CallsPerSecond = 100_000,
+                MessagesPerSecond = 100_000,
+                BytesPerSecond = 100_000_000,
+            },
             _ => options,
         };
     }
@@ -151,8 +158,9 @@ internal static class LoadProgram
     }
 
     /// <summary>Stores a position, as of a returning player. The walk from the village takes 40 seconds.</summary>
-    private static void Store(WorldAuthority world, Spawn spawn)
+    private static void Store(WorldAuthority world, string json)
     {
+        var spawn = JsonSerializer.Deserialize<Spawn>(json)!;
         var (motion, player) = ((IMotion)world.Definition.Motion!, new PeerId(spawn.High, spawn.Low));
         var state = new byte[motion.StateSizeBytes];
         motion.Start(player, state);

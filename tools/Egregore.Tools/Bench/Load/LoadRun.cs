@@ -123,7 +123,8 @@ internal sealed class LoadRun(
         {
             return await scenario.JoinAsync(server, index, cancellation);
         }
-        catch (Exception e) when (e is HttpRequestException or SocketException or IOException or AuthenticationException)
+        catch (Exception e)
+            when (e is HttpRequestException or SocketException or IOException or AuthenticationException)
         {
             context.Log($"A client could not join: {e.Message}");
             return null;

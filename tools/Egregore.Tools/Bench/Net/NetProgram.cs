@@ -27,8 +27,8 @@ public static class NetProgram
             ["bots", var setup] => Bot.PlayAsync(Setup.Parse(setup)),
             ["world", var setup, var data] => Worlds.WorldSetup.Parse(setup).ServeAsync(data),
             ["adventurers", var setup] => Worlds.WorldSetup.Parse(setup).PlayAsync(),
-            ["load", var game, var data] => Load.LoadProgram.ServeAsync(game, data),
-            ["probe", var url] => Load.LoadProgram.ProbeAsync(url),
+            ["load", var game, var data] when OperatingSystem.IsLinux() => Load.LoadProgram.ServeAsync(game, data),
+            ["probe", var url] when OperatingSystem.IsLinux() => Load.LoadProgram.ProbeAsync(url),
             ["accounts", var database, var data] => Nodes.AccountLoads.ServeAsync(database, data),
             _ => throw new ArgumentException("There is no such process.", nameof(arguments)),
         };

@@ -156,7 +156,10 @@ internal sealed class LightChannel : IDtlsOwner, IDisposable
         _checksAtMs = nowMs + (Received.Count == 0 ? FirstCheckIntervalMs : CheckIntervalMs);
         Span<byte> check = stackalloc byte[128];
         var writer = new StunWriter(check, StunClass.Request, StunMethod.Binding, new TransactionId((ulong)nowMs, 1));
-        writer.Add(StunAttribute.Username, Encoding.UTF8.GetBytes($"{_server!.Credentials.Ufrag}:{_credentials.Ufrag}"));
+        writer.Add(
+            StunAttribute.Username,
+            Encoding.UTF8.GetBytes($"{_server!.Credentials.Ufrag}:{_credentials.Ufrag}")
+        );
         writer.AddUInt32(StunAttribute.Priority, 1);
         writer.AddUInt64(StunAttribute.IceControlling, 1);
         writer.Add(StunAttribute.UseCandidate, []);

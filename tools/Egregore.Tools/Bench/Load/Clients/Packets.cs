@@ -13,7 +13,12 @@ internal readonly record struct Packets(long Count, long Bytes)
 }
 
 /// <summary>What clients have received (down) and sent (up).</summary>
-internal readonly record struct Traffic(Packets DatagramsDown, Packets DatagramsUp, Packets RecordsDown, Packets RecordsUp)
+internal readonly record struct Traffic(
+    Packets DatagramsDown,
+    Packets DatagramsUp,
+    Packets RecordsDown,
+    Packets RecordsUp
+)
 {
     public static Traffic operator +(Traffic a, Traffic b) =>
         new(

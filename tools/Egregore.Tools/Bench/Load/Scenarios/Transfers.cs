@@ -44,6 +44,8 @@ internal sealed class Transfers : Scenario
         var coins = JsonSerializer.Deserialize<long[]>(line)!;
         if (coins[^1] != 0)
             throw new BenchException($"after kill -9, the accounts add up to {coins[^1]} coins instead of 0.");
-        return crowd.Inspect(clients => clients.Cast<Teller>().Sum(one => Math.Max(0, one.Answers + coins[one.Account])));
+        return crowd.Inspect(clients =>
+            clients.Cast<Teller>().Sum(one => Math.Max(0, one.Answers + coins[one.Account]))
+        );
     }
 }
