@@ -52,6 +52,8 @@ namespace System.Threading
 
         public void Enter() => Monitor.Enter(_monitor);
 
+        public bool TryEnter(TimeSpan timeout) => Monitor.TryEnter(_monitor, timeout);
+
         public void Exit() => Monitor.Exit(_monitor);
 
         public Scope EnterScope()
