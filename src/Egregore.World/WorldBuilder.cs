@@ -379,7 +379,7 @@ public sealed class WorldBuilder
             SightOf = SightOf,
             Triggers = Triggers,
             Bot = BotRule,
-            SeatRules = [.. _seatRules],
+            RulesOfSeats = [.. _seatRules],
             Budget = Budget,
             RemovedTables = _removedTables,
             Modules = Modules,

@@ -133,10 +133,10 @@ public sealed class WorldDefinition
     /// <summary>Null in a game without bots.</summary>
     internal BotRule? Bot { get; init; }
 
-    internal SeatRule[] SeatRules { get; init; } = [];
+    internal SeatRule[] RulesOfSeats { get; init; } = [];
 
     /// <summary>The trimmer removes the code that this guards from a game without such rules.</summary>
-    internal bool HasSeatRules => SeatRules.Length > 0;
+    internal bool HasSeatRules => RulesOfSeats.Length > 0;
 
     /// <summary>The trimmer removes the code that this guards from a game without such rows.</summary>
     internal bool HasControlledRows { get; }
@@ -146,7 +146,7 @@ public sealed class WorldDefinition
     {
         if (IsRollback || Motion is not { RewindMs: > 0 } || table.SmoothFields.Count == 0)
             return false;
-        foreach (var rule in SeatRules)
+        foreach (var rule in RulesOfSeats)
         {
             if (rule is TouchRule touch && touch.Other == table)
                 return true;
@@ -233,7 +233,7 @@ public sealed class WorldDefinition
             SightOf = SightOf,
             Triggers = Triggers,
             Bot = Bot,
-            SeatRules = SeatRules,
+            RulesOfSeats = RulesOfSeats,
             Budget = Budget,
             RemovedTables = RemovedTables,
             Modules = Modules,

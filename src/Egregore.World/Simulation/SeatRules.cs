@@ -22,10 +22,10 @@ internal sealed class SeatRules(Simulation simulation)
     private readonly Database _db = simulation.Db;
     private readonly ReducerDefinition[] _afterSteps =
     [
-        .. simulation.Db.Definition.SeatRules.OfType<AfterStepRule>().Select(rule => rule.Reducer),
+        .. simulation.Db.Definition.RulesOfSeats.OfType<AfterStepRule>().Select(rule => rule.Reducer),
     ];
 
-    private readonly TouchRule[] _touches = [.. simulation.Db.Definition.SeatRules.OfType<TouchRule>()];
+    private readonly TouchRule[] _touches = [.. simulation.Db.Definition.RulesOfSeats.OfType<TouchRule>()];
     private readonly List<(ReducerDefinition Reducer, TouchedRows Keys)> _found = [];
     private readonly StepThrottle _throttle = new();
 
