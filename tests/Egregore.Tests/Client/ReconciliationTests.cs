@@ -80,6 +80,8 @@ public sealed class ReconciliationTests
     {
         var (player, start) = (_ada.ClientCore.Player, _ada.Position);
         var state = player.Now.ToArray();
+        // The server knows nothing of these corrections, and would undo them once it saw a checksum.
+        _ada.Client.Filter = (_, _, _) => { };
         // The first correction initializes the client's teleport counter.
         _ada.ClientCore.ReceiveServer(
             Envelopes.Write(Kind.Motion, (uint)player.Tick, [.. state, 1]),
