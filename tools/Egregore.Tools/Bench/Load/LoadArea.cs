@@ -88,17 +88,15 @@ public sealed class LoadArea : IBenchArea
         public async Task<Measure[]> LimitAsync(Scenario scenario, string name, string unit)
         {
             await Floor.BuildAsync(context, cancellation);
-            var (limit, calm) = await RunAsync(scenario, async (run, _, _) =>
-            {
-                var found = await FindLimitAsync(scenario, run);
-                var isSearch = FixedLoad(scenario) is null;
-                return (found, isSearch ? await run.MeasureAsync((int)(CalmShare * found.Load), CalmSeconds) : found);
-            });
+            var limit = await FindLimitAsync(scenario);
+            var floor = await CompareWithFloorAsync($"load.{name}_floor", scenario, limit);
+            var isSearch = FixedLoad(scenario) is null;
+            var calm = isSearch ? await MeasureAsync(scenario, (int)(CalmShare * limit.Load), CalmSeconds) : limit;
             var evenness = calm.Ticks.Percentile(99) / calm.Ticks.Percentile(50);
             return
             [
                 Held($"load.{name}_{unit}", unit, limit),
-                await CompareWithFloorAsync($"load.{name}_floor", scenario, limit),
+                floor,
                 Measure.Alone(
                     $"load.{name}_tail",
                     "x",
@@ -115,8 +113,7 @@ public sealed class LoadArea : IBenchArea
 
             async Task<Measure> HeldAsync(string name, bool isCrowd)
             {
-                var scenario = new ColyseusHeroes(context, isCrowd);
-                var limit = await RunAsync(scenario, (run, _, _) => FindLimitAsync(scenario, run));
+                var limit = await FindLimitAsync(new ColyseusHeroes(context, isCrowd));
                 return Held($"load.colyseus_{name}_players", "players", limit);
             }
         }
@@ -150,10 +147,27 @@ public sealed class LoadArea : IBenchArea
 
         private int? FixedLoad(Scenario scenario) => context.Load ?? (context.IsQuick ? scenario.FirstLoad : null);
 
-        private Task<LimitStep> FindLimitAsync(Scenario scenario, LoadRun run) =>
-            FixedLoad(scenario) is { } load
-                ? run.MeasureAsync(load, context.IsQuick ? QuickSeconds : context.Repeats * RepeatSeconds)
-                : run.FindLimitAsync();
+        /// <summary>
+        /// From the end of a ramp, lowers the load until a step holds for a whole minute. Returns that step, or the
+        /// last that has failed.
+        /// </summary>
+        private async Task<LimitStep> FindLimitAsync(Scenario scenario)
+        {
+            if (FixedLoad(scenario) is { } fixedLoad)
+            {
+                var seconds = context.IsQuick ? QuickSeconds : context.Repeats * RepeatSeconds;
+                return await MeasureAsync(scenario, fixedLoad, seconds);
+            }
+
+            var load = await RunAsync(scenario, (run, _, _) => run.RampAsync());
+            var step = await MeasureAsync(scenario, load, LoadRun.ResultSeconds);
+            while (step.Problem is not null && step.Load > scenario.FirstLoad)
+                step = await MeasureAsync(scenario, (int)(step.Load / LoadRun.Growth), LoadRun.ResultSeconds);
+            return step;
+        }
+
+        private Task<LimitStep> MeasureAsync(Scenario scenario, int load, int seconds) =>
+            RunAsync(scenario, (run, _, _) => run.MeasureAsync(load, seconds));
 
         private async Task<Measure> CompareWithFloorAsync(string name, Scenario scenario, LimitStep step)
         {

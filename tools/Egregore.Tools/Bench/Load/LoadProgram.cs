@@ -111,17 +111,13 @@ internal static class LoadProgram
             // It sheds no load, since that would hide its limit.
             ZoneLoad = new() { BusySeconds = 3_600 },
         };
-        return game switch
+        if (game is not Bank)
+            return options;
+        return options with
         {
-            // So that a smaller step has fewer rooms.
-            Football => options with { RoomSleepSeconds = 1 },
-            Bank => options with
-            {
-                CallsPerSecond = 100_000,
-                MessagesPerSecond = 100_000,
-                BytesPerSecond = 100_000_000,
-            },
-            _ => options,
+            CallsPerSecond = 100_000,
+            MessagesPerSecond = 100_000,
+            BytesPerSecond = 100_000_000,
         };
     }
 

@@ -5,7 +5,10 @@ using System.Security.Authentication;
 
 namespace Egregore.Tools.Bench.Load;
 
-/// <summary>A running server, and a crowd of light clients that can grow and shrink.</summary>
+/// <summary>
+/// A running server, and a crowd of light clients that can grow. A smaller load needs a new run, because rooms and
+/// players that clients have left go on using the core for a while.
+/// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed class LoadRun(
     BenchContext context,
@@ -20,6 +23,9 @@ internal sealed class LoadRun(
     /// <summary>A result holds for this long.</summary>
     public const int ResultSeconds = 60;
 
+    /// <summary>The smallest ratio between two steps.</summary>
+    public const double Growth = 1.08;
+
     private const int RampSeconds = 10;
     private const int PollSeconds = 5;
     private const int SettleSecondsMax = 40;
@@ -27,31 +33,21 @@ internal sealed class LoadRun(
     private const int JoinsAtOnce = 8;
     private const int ReadyMsMax = 10_000;
 
-    // A player who has dropped stays in its world for five seconds.
-    private const int DepartureSeconds = 6;
-
     private const double RampCpu = 0.9;
-    private const double Growth = 1.08;
 
-    /// <summary>
-    /// Raises the load in short steps until two in a row fail. From the last good one, it then lowers the load until a
-    /// step holds for a whole minute. Returns that step, or the last that has failed.
-    /// </summary>
-    public async Task<LimitStep> FindLimitAsync()
+    /// <summary>Raises the load in short steps until two in a row fail. Returns the last good one.</summary>
+    public async Task<int> RampAsync()
     {
         List<LimitStep> ramp = [await MeasureAsync(scenario.FirstLoad, RampSeconds)];
         while (ramp is not [.., { Problem: not null }, { Problem: not null }] && Above(ramp[^1]) is { } next)
             ramp.Add(await MeasureAsync(next, RampSeconds));
-        var step = await MeasureAsync(ramp.FindLast(one => one.Problem is null)?.Load ?? ramp[0].Load, ResultSeconds);
-        while (step.Problem is not null && step.Load > scenario.FirstLoad)
-            step = await MeasureAsync((int)(step.Load / Growth), ResultSeconds);
-        return step;
+        return ramp.FindLast(one => one.Problem is null)?.Load ?? ramp[0].Load;
     }
 
     /// <summary>Measures one load. It ends early once too many ticks have been late.</summary>
     public async Task<LimitStep> MeasureAsync(int load, int seconds)
     {
-        await ResizeAsync(load * scenario.ClientsPerLoad);
+        await GrowAsync(load * scenario.ClientsPerLoad);
         await SettleAsync();
         await scenario.BeginStepAsync(cancellation);
         var first = await server.ReportAsync(cancellation);
@@ -94,15 +90,8 @@ internal sealed class LoadRun(
         return load * scenario.ClientsPerLoad <= ClientsMax ? load : null;
     }
 
-    private async Task ResizeAsync(int clients)
+    private async Task GrowAsync(int clients)
     {
-        if (crowd.Count > clients)
-        {
-            while (crowd.Count > clients)
-                crowd.RemoveLast();
-            await Task.Delay(TimeSpan.FromSeconds(DepartureSeconds), cancellation);
-        }
-
         // A few at a time, so that the joins do not overload the server.
         foreach (var indexes in Enumerable.Range(crowd.Count, clients - crowd.Count).Chunk(JoinsAtOnce))
         {

@@ -48,16 +48,6 @@ internal sealed class LightCrowd : IAsyncDisposable
         }
     }
 
-    /// <summary>Disconnects the client that was added last.</summary>
-    public void RemoveLast()
-    {
-        lock (_lock)
-        {
-            _clients[^1].Dispose();
-            _clients.RemoveAt(Count - 1);
-        }
-    }
-
     /// <summary>Looks at the clients between two of their frames.</summary>
     public T Inspect<T>(Func<IReadOnlyList<LightClient>, T> read)
     {
