@@ -76,8 +76,10 @@ internal sealed class TickRunner(
         var isSlow = pace is { IsSlow: true };
         // One of an address's many rooms lets the others on its thread run, and catches up later.
         var takesTurns = pace is { IsOneOfMany: true };
+        var replicates = rollback is not { AreAllSimulating: true };
         // Reducers also run between ticks.
-        stepped.CollectChanges(hasStepped: false);
+        if (replicates)
+            stepped.CollectChanges(hasStepped: false);
         var started = takesTurns ? time.GetTimestamp() : 0;
         while (_simulation.Tick < due)
         {
@@ -89,7 +91,10 @@ internal sealed class TickRunner(
                 rollback.Recorder.Step(_runCalls);
             else
                 _simulation.Step(_simulation.Tick + 1, transactor.Scheduler, _runCalls);
-            stepped.CollectChanges(hasStepped: true);
+            if (replicates)
+                stepped.CollectChanges(hasStepped: true);
+            else
+                stepped.DeferChanges();
         }
     }
 }

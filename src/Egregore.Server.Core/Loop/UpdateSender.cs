@@ -42,13 +42,17 @@ internal sealed class UpdateSender(
         using var phase = transactor.Profile.Enter(Phases.Players);
         var isDilated = shedder.Step == LoadStep.TimeDilation;
         var isDue = schedule.IsDueAt(isDilated ? Math.Max(1, settings.SendRateHz / 2) : settings.SendRateHz);
+        // Clients that simulate get no snapshots. Stored positions, the console and the next newcomer need only a few.
+        var areSnapshotsDue = rollback is { AreAllSimulating: true } ? schedule.IsNewQuarter : isDue;
+        if (rollback is not null && areSnapshotsDue)
+            stepped.CollectChanges(hasStepped: false);
         // A call's result must not arrive before the tick in which it has run.
         rollback?.Send(nowMs);
         if (isDue)
             SendRows(nowMs);
         sender.SendBacklogs(nowMs);
         // Snapshots get what the rows have left of each budget.
-        if (isDue)
+        if (areSnapshotsDue)
             snapshots.Send(nowMs);
         corrections.Send(nowMs);
         // A player who has to leave gets the rows that say why.

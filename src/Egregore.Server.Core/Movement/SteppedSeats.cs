@@ -26,7 +26,8 @@ internal sealed class SteppedSeats(
     /// <summary>Whether the next tick has something to do for them, apart from avatars that move.</summary>
     public bool IsBusy =>
         ((simulation.TickRule is not null || simulation.Rows is not null) && _all.Count > 0)
-        || _all.Exists(static seat => seat is ClientSeat { Session: { Connection: not null, Inputs.IsBusy: true } });
+        || _all.Exists(static seat => seat is ClientSeat { Session: { Connection: not null, Inputs.IsBusy: true } })
+        || (settings.IsRollback && _all.Exists(static seat => seat.Avatar!.Changes != AvatarChanges.None));
 
     /// <summary>Steps a session's avatar from now on, with the inputs of its new connection.</summary>
     /// <inheritdoc cref="InputReceiver.Begin"/>
@@ -90,6 +91,16 @@ internal sealed class SteppedSeats(
                 seat.History?.Record(simulation.Tick, avatar);
             if (changed != AvatarChanges.None)
                 changes.Report(seat, changed);
+        }
+    }
+
+    /// <summary>Ends a step whose changes add up until the next <see cref="CollectChanges"/>.</summary>
+    public void DeferChanges()
+    {
+        foreach (var seat in _all)
+        {
+            ChargeSteps(seat, seat.Avatar!);
+            seat.History?.Record(simulation.Tick, seat.Avatar!);
         }
     }
 

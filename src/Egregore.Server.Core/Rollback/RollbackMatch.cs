@@ -84,6 +84,10 @@ internal sealed class RollbackMatch
     /// <summary>Keyframes sent since the start.</summary>
     public long Keyframes { get; private set; }
 
+    /// <summary>Whether no client needs the replicated view of the simulation.</summary>
+    public bool AreAllSimulating =>
+        Array.TrueForAll(_sessions.All, static session => session.Connection is null || Simulates(session.Device));
+
     /// <summary>Whether a session's client runs the simulation. The others get the replicated view.</summary>
     public static bool Simulates(Session session) =>
         session is { IsThin: false, Prediction: PredictionLevel.Full, Inputs: not null };

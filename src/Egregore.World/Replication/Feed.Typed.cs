@@ -42,7 +42,7 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
 
     public override void Record(in RowChange change)
     {
-        if (Views.Count == 0)
+        if (!IsWatched)
             return;
         var key = _type.Key((TRow)(change.After ?? change.Before)!);
         ref var known = ref CollectionsMarshal.GetValueRefOrAddDefault(_changes, key, out var exists);
@@ -53,7 +53,7 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
     public override void RecordLastVersion(object row)
     {
         var isFogged = _type.IsFogged && table.SeatOf(row) is not null;
-        if (Views.Count > 0 && IsTimed && !isFogged)
+        if (IsWatched && IsTimed && !isFogged)
             _lastVersions[_type.Key((TRow)row)] = (TRow)row;
     }
 
@@ -88,7 +88,7 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
         for (var i = 0; i < _ruleReads.Length; i++)
             isStale |= _ruleReads[i] && changedTables[i];
         _changes.Clear();
-        if (!isStale || Views.Count == 0)
+        if (!isStale || !IsWatched)
             return;
         _evaluatedMs = nowMs;
         for (var i = 0; _type.Rule!.IsByTeam && i < Views.Count; i++)

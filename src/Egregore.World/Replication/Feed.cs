@@ -29,6 +29,9 @@ internal abstract class Feed(Publisher publisher, Table table)
     /// <summary>Whether its clients need the time of a change.</summary>
     public bool IsTimed => Definition.SmoothFields.Count > 0 || (Definition.IsOnTimeline && publisher.HasMotion);
 
+    /// <summary>False if no viewer is sent this table, as in a rollback room whose clients all simulate it.</summary>
+    public bool IsWatched => Views.Count > 0;
+
     public RowEncoder Encoder => field ??= new RowEncoder(Definition);
 
     /// <summary>Advances with each step of the table's smoothed fields, in milliseconds.</summary>

@@ -30,6 +30,9 @@ internal sealed class Publisher : ITableVisitor<Feed>
 
     private readonly Database _db;
     private readonly Feed?[] _feeds;
+
+    // The feeds whose rows depend on where a viewer is.
+    private readonly Feed[] _localFeeds;
     private readonly bool[] _changedTables;
     private readonly List<Candidate> _ranked = [];
     private readonly PriorityQueue<int, double> _queue = new();
@@ -56,6 +59,10 @@ internal sealed class Publisher : ITableVisitor<Feed>
                 : null;
         }
 
+        _localFeeds =
+        [
+            .. _feeds.OfType<Feed>().Where(feed => feed.Definition.Range > 0 || feed.Definition.FollowsPlayers),
+        ];
         Reliable = new ReliableTransactions(_feeds);
         Timeline = new TimelineNotes(_feeds);
     }
@@ -163,8 +170,13 @@ internal sealed class Publisher : ITableVisitor<Feed>
     public void Flush(ulong transaction, List<RowChange> inFlight, long nowMs)
     {
         (FlushCount, _inFlight, HasBacklog) = (FlushCount + 1, inFlight, false);
+        var needsViewpoints = Array.Exists(_localFeeds, static feed => feed.IsWatched);
         foreach (var viewer in Viewers)
-            UpdateViewpoints(viewer);
+        {
+            if (needsViewpoints || viewer.Views is null)
+                UpdateViewpoints(viewer);
+        }
+
         foreach (var feed in _feeds)
             feed?.Encode(_changedTables, Timeline.MovedMs, nowMs);
         Array.Clear(_changedTables);

@@ -31,7 +31,7 @@ internal sealed class TimelineNotes(Feed?[] feeds)
         foreach (var change in changes)
         {
             var table = change.Table.Definition;
-            if (feeds[table.Ordinal] is null)
+            if (feeds[table.Ordinal] is not { IsWatched: true })
                 continue;
             hasMoved = hasMoved || table.ChangesSmoothField(change);
             drawnWith = Later(drawnWith, table.DrawnWith);

@@ -433,13 +433,22 @@ public sealed class RollbackTests
     }
 
     [Fact]
-    public void A_spectator_gets_the_replicated_view()
+    public void A_spectator_gets_the_replicated_view_which_rests_while_all_clients_simulate()
     {
         var (world, ada, _) = StartPair();
+        var snapshots = world.World(null).Parts.Motion.Bodies.Interest;
+        var first = snapshots.Number;
+        ada.Move(new TopDownInput(20, 0));
+        world.Advance(seconds: 2);
+        ada.Move(new TopDownInput(0, 0));
+        Assert.InRange(snapshots.Number - first, 7u, 9u);
+
         var eve = world.Spectate("Eve");
         ada.Call(Rink.Calls.Place(7));
+        first = snapshots.Number;
         world.Advance(seconds: 1);
 
+        Assert.InRange(snapshots.Number - first, 19u, 21u);
         Assert.Null(eve.ClientCore.Rollback);
         Assert.Single(eve.Rows<Rink.Mark>());
         Assert.Single(eve.Events<Rink.Ping>());
