@@ -22,6 +22,7 @@ internal sealed class Database : IDisposable
 
     private readonly SqliteConnection _connection;
     private readonly Dictionary<string, SqliteCommand> _commands = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, sqlite3_stmt> _blobWrites = new(StringComparer.Ordinal);
     private SqliteTransaction? _transaction;
 
     public Database(string path, bool readOnly, bool isOffline = false)
@@ -85,6 +86,44 @@ internal sealed class Database : IDisposable
         Run(command);
     }
 
+    /// <summary>Runs a statement whose parameters are some numbers and then a blob, and keeps it prepared.</summary>
+    /// <remarks>
+    /// A command would need the blob as an array of its own. For a busy journal, those arrays are large enough to cause
+    /// several full garbage collections a second.
+    /// </remarks>
+    public void WriteBlob(string sql, ReadOnlySpan<long> numbers, ReadOnlySpan<byte> blob)
+    {
+        var db = _connection.Handle!;
+        sqlite3_stmt? statement = null;
+        raw.sqlite3_busy_timeout(db, BusySeconds * 1_000);
+        try
+        {
+            if (!_blobWrites.TryGetValue(sql, out statement))
+            {
+                SqliteException.ThrowExceptionForRC(raw.sqlite3_prepare_v2(db, sql, out var prepared), db);
+                _blobWrites.Add(sql, statement = prepared);
+            }
+            for (var i = 0; i < numbers.Length; i++)
+                raw.sqlite3_bind_int64(statement, i + 1, numbers[i]);
+            SqliteException.ThrowExceptionForRC(raw.sqlite3_bind_blob(statement, numbers.Length + 1, blob), db);
+            SqliteException.ThrowExceptionForRC(raw.sqlite3_step(statement), db);
+        }
+        catch (SqliteException exception)
+        {
+            throw Translate(exception);
+        }
+        finally
+        {
+            // Commands wait in their own way.
+            raw.sqlite3_busy_timeout(db, 0);
+            if (statement is not null)
+            {
+                raw.sqlite3_reset(statement);
+                raw.sqlite3_clear_bindings(statement);
+            }
+        }
+    }
+
     /// <summary>The first column of the first row, or 0 if there is none.</summary>
     public long Scalar(string sql)
     {
@@ -134,6 +173,11 @@ internal sealed class Database : IDisposable
             command.Dispose();
         }
         _commands.Clear();
+        foreach (var statement in _blobWrites.Values)
+        {
+            statement.Dispose();
+        }
+        _blobWrites.Clear();
         _connection.Dispose();
     }
 

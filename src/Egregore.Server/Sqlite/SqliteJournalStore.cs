@@ -84,7 +84,7 @@ public sealed class SqliteJournalStore : IJournalStore
                 // A failed append may have stored its group, which the server has since undone.
                 connection.Execute(DeleteFrom, group);
             }
-            connection.Execute(Insert, group, bytes.ToArray());
+            connection.WriteBlob(Insert, [(long)group], bytes);
             done = true;
             _uncertain = false;
             WriteLastGroup(group);
@@ -135,7 +135,7 @@ public sealed class SqliteJournalStore : IJournalStore
 
     /// <inheritdoc/>
     public void WriteSnapshotPart(ulong snapshot, int part, ReadOnlySpan<byte> bytes) =>
-        Connection().Execute(InsertPart, snapshot, part, bytes.ToArray());
+        Connection().WriteBlob(InsertPart, [(long)snapshot, part], bytes);
 
     /// <inheritdoc/>
     public void CompleteSnapshot(ulong snapshot, ulong keepGroupsFrom, ulong keepSnapshotsFrom)

@@ -22,6 +22,22 @@ public sealed class SqliteJournalStoreTests : JournalStoreTests
     }
 
     [Fact]
+    public void A_large_group_is_stored_without_a_copy_on_the_heap()
+    {
+        using var journal = new Journal();
+        using var store = journal.Store();
+        var group = new byte[1 << 20];
+        new Random(1).NextBytes(group);
+        store.Append(1, group);
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        store.Append(2, group);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000);
+        Assert.Equal(group, Assert.Single(store.ReadGroups(2)).Bytes.ToArray());
+    }
+
+    [Fact]
     public void The_journals_size_limit_acts_like_a_full_disk_and_recovers()
     {
         using var journal = new Journal();
