@@ -10,6 +10,7 @@ public sealed partial class Combat : GameSystem
 
     private const int HealSeconds = 8;
     private const int BossHealSeconds = 100;
+    private const int RestTurns = 5;
     private const int BossUrgency = 8;
 
     // They forgive a strike that the network has made early or late.
@@ -85,19 +86,22 @@ public sealed partial class Combat : GameSystem
     public static void Heal(Fighter fighter, int amount) =>
         Fighters.Put(fighter with { Health = Math.Min(fighter.HealthMax, fighter.Health + amount) });
 
-    /// <summary>One second of healing between fights.</summary>
-    public static void Rest(ReducerContext ctx)
+    protected override void OnLeave(ReducerContext ctx) => Fighters.Delete(ctx.Sender);
+
+    /// <summary>One second of healing between fights. Fighters take turns, so that no tick sends all of them.</summary>
+    [Reducer(EveryMs = 1_000 / RestTurns)]
+    private void Rest(ReducerContext ctx)
     {
+        var turn = (ulong)(ctx.WorldTimeMs * RestTurns / 1_000 % RestTurns);
         foreach (var fighter in Fighters.Rows)
         {
             var isWounded = fighter.Health > 0 && fighter.Health < fighter.HealthMax;
+            var isDue = fighter.Id.Low % RestTurns == turn && ctx.WorldTimeMs >= fighter.RestsAtMs;
             var seconds = fighter.Kind == Kind.Rotking ? BossHealSeconds : HealSeconds;
-            if (isWounded && ctx.WorldTimeMs >= fighter.RestsAtMs && ctx.IsLocal(fighter.Id))
+            if (isWounded && isDue && ctx.IsLocal(fighter.Id))
                 Heal(fighter, fighter.HealthMax / seconds);
         }
     }
-
-    protected override void OnLeave(ReducerContext ctx) => Fighters.Delete(ctx.Sender);
 
     /// <summary>The basic attack of heroes and monsters.</summary>
     [Reducer]

@@ -44,7 +44,6 @@ public sealed partial class Orchard : Game
 
         Gathering.Ripen(ctx);
         Gathering.ExpirePurses(ctx);
-        Combat.Rest(ctx);
         Wildlife.Respawn(ctx);
     }
 }
