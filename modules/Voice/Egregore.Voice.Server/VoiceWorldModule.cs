@@ -84,8 +84,15 @@ internal sealed class VoiceWorldModule(VoiceModule voice, IWorldModuleContext wo
 
     public override void Tick(long nowMs)
     {
-        if (nowMs - _updatedMs < UpdateMs)
-            return;
+        if (_members.Count > 0 && nowMs - _updatedMs >= UpdateMs)
+            Update(nowMs);
+    }
+
+    public override object Report(long nowMs) =>
+        new { Players = _members.Values.Count(member => member.IsHere), RefusedMessages = _refused };
+
+    private void Update(long nowMs)
+    {
         _updatedMs = nowMs;
         foreach (var member in _members.Values.Where(member => member.ExpiresMs < nowMs).ToArray())
             _members.Remove(member.Id);
@@ -101,9 +108,6 @@ internal sealed class VoiceWorldModule(VoiceModule voice, IWorldModuleContext wo
                 SendToZones(member.Id, new() { Member = ReportOf(member) });
         }
     }
-
-    public override object Report(long nowMs) =>
-        new { Players = _members.Values.Count(member => member.IsHere), RefusedMessages = _refused };
 
     private void Join(PeerId player, VoiceJoin join, long nowMs)
     {
