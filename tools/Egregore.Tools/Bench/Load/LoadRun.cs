@@ -35,13 +35,17 @@ internal sealed class LoadRun(
 
     private const double RampCpu = 0.9;
 
-    /// <summary>Raises the load in short steps until two in a row fail. Returns the last good one.</summary>
+    /// <summary>Raises the load in short steps until two in a row fail. Returns the most that may hold.</summary>
     public async Task<int> RampAsync()
     {
         List<LimitStep> ramp = [await MeasureAsync(scenario.FirstLoad, RampSeconds)];
         while (ramp is not [.., { Problem: not null }, { Problem: not null }] && Above(ramp[^1]) is { } next)
             ramp.Add(await MeasureAsync(next, RampSeconds));
-        return ramp.FindLast(one => one.Problem is null)?.Load ?? ramp[0].Load;
+        var good = ramp.FindLastIndex(one => one.Problem is null);
+        if (good < 0 || good == ramp.Count - 1)
+            return ramp[Math.Max(0, good)].Load;
+        // The next step may have been a long one.
+        return Math.Max(ramp[good].Load, (int)(ramp[good + 1].Load / Growth));
     }
 
     /// <summary>Measures one load. It ends early once too many ticks have been late.</summary>
