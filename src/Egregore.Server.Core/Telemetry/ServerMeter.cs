@@ -97,6 +97,11 @@ internal static class ServerMeter
         "ms",
         "Time from when a tick was due until it was done; above the tick's period, it was late"
     );
+    public static readonly Histogram<double> TickSentMs = Meter.CreateHistogram<double>(
+        "egregore.tick.sent",
+        "ms",
+        "Time from the start of a large world's tick until a second thread has sent its updates"
+    );
     public static readonly Counter<long> TicksSkipped = Meter.CreateCounter<long>(
         "egregore.tick.skipped",
         "{tick}",

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Egregore.Server.Core.Loop;
-using Egregore.WebRtc;
 
 namespace Egregore.Server.Hosting;
 
@@ -20,7 +19,7 @@ internal sealed class LoopThread : IScheduler, IDisposable
     private readonly object _gate = new();
     private readonly Thread _thread;
     private readonly List<HostedLoop> _due = [];
-    private readonly RtcSendBatch _datagrams = new();
+    private readonly RoundSender _sender;
     private volatile HostedLoop[] _loops = [];
     private bool _woken;
     private bool _stop;
@@ -34,6 +33,7 @@ internal sealed class LoopThread : IScheduler, IDisposable
     /// <param name="name">Names the thread.</param>
     public LoopThread(string name)
     {
+        _sender = new RoundSender($"{name} sends");
         _thread = new Thread(Run) { Name = name, IsBackground = true };
         _thread.Start();
     }
@@ -56,6 +56,7 @@ internal sealed class LoopThread : IScheduler, IDisposable
 
     private void Run()
     {
+        using var sender = _sender;
         while (true)
         {
             var waitMs = Timeout.Infinite;
@@ -93,12 +94,12 @@ internal sealed class LoopThread : IScheduler, IDisposable
         _floor = least;
         _due.Sort(static (a, b) => a.FinishTicks.CompareTo(b.FinishTicks));
         var (end, limit) = (_worked + s_slice, _due[0].FinishTicks + (_due[0].Price * s_slice.Ticks));
-        _datagrams.Begin();
+        _sender.BeginRound();
         for (var i = 0; i < _due.Count && _worked < end && _due[i].FinishTicks <= limit; i++)
             _due[i].Iterate();
         _due.Clear();
         var sendingSince = Stopwatch.GetTimestamp();
-        _datagrams.End();
+        _sender.EndRound();
         _worked += Stopwatch.GetElapsedTime(sendingSince);
     }
 

@@ -57,6 +57,9 @@ internal sealed class SendQueue
     /// </summary>
     public long BytesQueued { get; private set; }
 
+    /// <summary>Whether a flush would have nothing to send. Another thread may be adding something.</summary>
+    public bool IsEmpty => Volatile.Read(ref _length) == 0;
+
     /// <summary>The number of queued bytes that the transport has not accepted yet.</summary>
     public int BytesWaiting
     {
@@ -190,7 +193,7 @@ internal sealed class SendQueue
         {
             return await _output.WriteAsync(bytes) is { IsCompleted: false, IsCanceled: false };
         }
-        catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException)
+        catch (Exception e) when (e is IOException or OperationCanceledException or InvalidOperationException)
         {
             return false;
         }

@@ -136,7 +136,7 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
             envelope.Signature
         );
 
-    public override void Flush() => _outbox.Flush();
+    public override void Flush() => SendBatch.Flush(_outbox);
 
     /// <summary>
     /// Sends a refusal and a close frame. The connection ends once they are sent and the peer has responded, or after a

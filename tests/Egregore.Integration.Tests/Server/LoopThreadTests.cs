@@ -1,7 +1,10 @@
+using System.Collections.Concurrent;
+using System.IO.Pipelines;
 using Egregore.Internal;
 using Egregore.Server.Core.Loop;
 using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
+using Egregore.Server.Sockets;
 using Egregore.World;
 
 namespace Egregore.Server.Tests;
@@ -72,6 +75,59 @@ public sealed class LoopThreadTests
             count++;
             if (heavy == 5)
                 done.Set();
+        }
+    }
+
+    [Fact]
+    public async Task A_large_tick_is_sent_by_a_second_thread_which_may_fall_only_one_tick_behind()
+    {
+        using var output = new BlockedOutput();
+        var queues = Enumerable.Range(0, 600).Select(_ => new SendQueue(null, output.Writer(), 1_024)).ToArray();
+        using var ticked = new SemaphoreSlim(0);
+        var ticks = 0;
+        using (var thread = new LoopThread("test"))
+        {
+            thread.Add(Tick, () => ticks < 3 ? 0 : Timeout.Infinite).Join();
+            Assert.True(await ticked.WaitAsync(TimeSpan.FromSeconds(60)));
+            Assert.True(await ticked.WaitAsync(TimeSpan.FromSeconds(60)));
+            var hasTickedAgain = await ticked.WaitAsync(TimeSpan.FromMilliseconds(200));
+            output.Unblock();
+            Assert.False(hasTickedAgain);
+            Assert.True(await ticked.WaitAsync(TimeSpan.FromSeconds(60)));
+        }
+
+        Assert.Equal(queues.Length, output.Senders.Count(name => name == "test sends"));
+        Assert.All(queues, queue => Assert.True(queue.IsEmpty));
+
+        // The first two ticks each write to half of the sockets, and the third to none.
+        void Tick()
+        {
+            foreach (var queue in queues.Skip(300 * ticks++).Take(300))
+            {
+                queue.TryAddFrame(WebSocketFrame.Binary, [1]);
+                SendBatch.Flush(queue);
+            }
+
+            ticked.Release();
+        }
+    }
+
+    /// <summary>Sockets whose system calls take as long as the test likes.</summary>
+    private sealed class BlockedOutput : MemoryStream
+    {
+        private readonly TaskCompletionSource _unblocked = new();
+
+        public ConcurrentQueue<string?> Senders { get; } = [];
+
+        public PipeWriter Writer() => PipeWriter.Create(this);
+
+        public void Unblock() => _unblocked.SetResult();
+
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            _unblocked.Task.Wait(cancellationToken);
+            Senders.Enqueue(Thread.CurrentThread.Name);
+            return default;
         }
     }
 }

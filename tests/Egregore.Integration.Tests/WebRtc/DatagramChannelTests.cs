@@ -95,6 +95,7 @@ public sealed class DatagramChannelTests : IDisposable
         for (byte i = 1; i < Count; i++)
             _server.Sockets[0].Send(address, [i]);
         batch.End();
+        await Task.Run(batch.Send);
 
         HashSet<byte> received = [];
         while (received.Count < Count)

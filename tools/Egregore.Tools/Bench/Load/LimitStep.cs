@@ -12,6 +12,9 @@ internal sealed record LimitStep(int Load, double Seconds, Durations Ticks, doub
 
     private const double MissedFramesMax = 0.05;
 
+    /// <summary>See <see cref="ServerReport.Sent"/>.</summary>
+    public required Durations Sent { get; init; }
+
     /// <summary>The shares of their cores.</summary>
     public required (double Server, double Clients) Cpu { get; init; }
 
@@ -39,6 +42,7 @@ internal sealed record LimitStep(int Load, double Seconds, Durations Ticks, doub
     public override string ToString() =>
         $"{Load}: {Problem ?? "on time"} ({OnTime:0.#%} of the ticks of {Seconds:0} s on time, "
         + $"median {Ticks.Percentile(50):0.#} ms, p99 {Ticks.Percentile(99):0.#} ms; "
+        + (Sent.Count == 0 ? "" : $"sent after {Sent.Percentile(50):0.#} and {Sent.Percentile(99):0.#} ms; ")
         + $"server {Cpu.Server:0%} and clients {Cpu.Clients:0%} of a core; each second, "
         + $"{Garbage.Bytes / Seconds / 1e6:0.#} MB allocated and {Garbage.Collections / Seconds:0.#} collections of "
         + $"{Garbage.PausedMs / Math.Max(1, Garbage.Collections):0.#} ms; for each and second, "

@@ -16,15 +16,17 @@ namespace Egregore.Tools.Bench.Load;
 
 /// <summary>What a server has done.</summary>
 /// <param name="Ticks">
-/// For each tick since the last report, the time from when it was due until its updates were sent. A skipped tick
+/// For each tick since the last report, the time from when it was due until its updates were queued. A skipped tick
 /// counts as late.
 /// </param>
+/// <param name="Sent">For each large tick, the time from its start until a second thread has sent its updates.</param>
 /// <param name="CompilerMs">The time of its JIT compiler, since the start.</param>
 /// <param name="AllocatedBytes">What it has allocated, since the start.</param>
 /// <param name="Collections">Its garbage collections, since the start.</param>
 /// <param name="PausedMs">The time for which those have paused it.</param>
 internal sealed record ServerReport(
     Durations Ticks,
+    Durations Sent,
     double CompilerMs,
     long AllocatedBytes,
     int Collections,
@@ -54,9 +56,10 @@ internal static class LoadProgram
         var game = CreateGame(gameName);
         await using var server = await EgregoreServer.StartAsync(game, OptionsOf(game, data));
         var world = server.Services.GetRequiredService<MainWorld>().World!;
-        var ticks = new Durations();
+        var (ticks, sent) = (new Durations(), new Durations());
         // Orchard's cave is a second world, and Football's main world is empty.
         using var listener = Listen(game is Football ? RoomThread : MainThread, ticks);
+        using var sentListener = ListenToSends(sent);
         Console.WriteLine($"listening {server.Address.Port}");
         while (Console.ReadLine() is { } line)
         {
@@ -65,7 +68,7 @@ internal static class LoadProgram
             else if (line.Length > 0)
                 world.Requests.Post(() => Store(world, line), Console.Error.WriteLine);
             else
-                Console.WriteLine(JsonSerializer.Serialize(Report(ticks)));
+                Console.WriteLine(JsonSerializer.Serialize(Report(ticks, sent)));
         }
     }
 
@@ -113,12 +116,7 @@ internal static class LoadProgram
         };
         if (game is not Bank)
             return options;
-        return options with
-        {
-            CallsPerSecond = 100_000,
-            MessagesPerSecond = 100_000,
-            BytesPerSecond = 100_000_000,
-        };
+        return options with { CallsPerSecond = 100_000, MessagesPerSecond = 100_000, BytesPerSecond = 100_000_000 };
     }
 
     private static MeterListener Listen(string thread, Durations ticks)
@@ -137,9 +135,18 @@ internal static class LoadProgram
         }
     }
 
-    private static ServerReport Report(Durations ticks) =>
+    private static MeterListener ListenToSends(Durations sent)
+    {
+        var listener = new MeterListener();
+        listener.SetMeasurementEventCallback<double>((_, ms, _, _) => sent.Add(ms));
+        listener.EnableMeasurementEvents(ServerMeter.TickSentMs);
+        return listener;
+    }
+
+    private static ServerReport Report(Durations ticks, Durations sent) =>
         new(
             ticks.Take(),
+            sent.Take(),
             System.Runtime.JitInfo.GetCompilationTime().TotalMilliseconds,
             GC.GetTotalAllocatedBytes(),
             GC.CollectionCount(0),

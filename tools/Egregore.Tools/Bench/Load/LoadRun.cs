@@ -58,13 +58,14 @@ internal sealed class LoadRun(
         var (startMs, started, from) = (LightCrowd.NowMs, Stopwatch.GetTimestamp(), Count());
         var lateMax = LimitStep.LateShareMax * seconds * scenario.TickRateHz * scenario.WorldsAt(load);
         var periodMs = 1_000.0 / scenario.TickRateHz;
-        var ticks = new Durations();
+        var (ticks, sent) = (new Durations(), new Durations());
         var last = first;
         for (var passed = 0; passed < seconds; passed += PollSeconds)
         {
             await Task.Delay(TimeSpan.FromSeconds(PollSeconds), cancellation);
             last = await server.ReportAsync(cancellation);
             ticks.Add(last.Ticks);
+            sent.Add(last.Sent);
             if (seconds == ResultSeconds && scenario.StopsWhenLate && ticks.CountAbove(periodMs) > lateMax)
                 break;
         }
@@ -72,6 +73,7 @@ internal sealed class LoadRun(
         var (elapsed, to) = (Stopwatch.GetElapsedTime(started).TotalSeconds, Count());
         var step = new LimitStep(load, elapsed, ticks, periodMs)
         {
+            Sent = sent,
             Cpu = ((to.Server - from.Server) / elapsed, (to.Clients - from.Clients) / elapsed),
             MissedFrames = (to.Missed - from.Missed) / elapsed,
             Complaint = FindUnserved(load, startMs) ?? await scenario.CheckStepAsync(cancellation),
