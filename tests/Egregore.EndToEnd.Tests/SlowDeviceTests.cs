@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Skirmish without drawing, in a Chromium whose CPU is throttled twenty times.</summary>
+/// <summary>Skirmish without drawing, in a Chromium whose CPU is throttled.</summary>
 [Trait("Suite", "Soak")]
 public sealed class SlowDeviceTests(BrowserFixture browser, ITestOutputHelper output) : IClassFixture<BrowserFixture>
 {
@@ -65,6 +65,36 @@ public sealed class SlowDeviceTests(BrowserFixture browser, ITestOutputHelper ou
         await ada.UntilAsync("world.prediction === 'full'");
         Assert.Equal(0, await ada.EvaluateAsync<int>("drops") + await bob.EvaluateAsync<int>("drops"));
         Assert.Empty(ada.Errors);
+    }
+
+    [Fact]
+    public async Task A_player_who_is_fixed_to_full_prediction_gets_bounded_frames_and_recovers()
+    {
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Skirmish"));
+        await using var ada = await browser.VisitAsync(server.Address + "/health");
+        var device = await ada.Page.Context.NewCDPSessionAsync(ada.Page);
+        await ada.Page.EvaluateAsync(Join, "Ada");
+        await ada.Page.EvaluateAsync("world.setPrediction('full')");
+        await ada.UntilAsync("world.hasRuntime && world.prediction === 'full'");
+        await WatchAsync("unthrottled");
+
+        await ThrottleAsync(device, 40);
+        var (first, second) = (await WatchAsync("throttled"), await WatchAsync("still throttled"));
+        await ThrottleAsync(device, 1);
+        var recovered = await WatchAsync("recovered");
+
+        Assert.InRange(Math.Max(first[2], second[2]), 0, 2_000);
+        Assert.InRange(recovered[0], 50, 70);
+        Assert.InRange(recovered[1], 10, 30);
+        Assert.Equal("full 0", await ada.EvaluateAsync<string>("`${world.prediction} ${drops}`"));
+        Assert.Empty(ada.Errors);
+
+        async Task<double[]> WatchAsync(string phase)
+        {
+            var figures = await ada.Page.EvaluateAsync<double[]>(Watch);
+            output.WriteLine($"{phase}: {string.Join(", ", figures)}");
+            return figures;
+        }
     }
 
     private static async Task ThrottleAsync(ICDPSession device, int rate) =>

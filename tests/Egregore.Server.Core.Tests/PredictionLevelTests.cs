@@ -259,8 +259,34 @@ public sealed partial class PredictionLevelTests
 
         device.PlayUntil(() => device.Player.Prediction.Level != PredictionLevel.Full);
 
-        // A second of ticks, and the lead.
-        Assert.InRange(device.TicksOfLongestFrame, 1, 45);
+        device.AssertFramesWereShort();
+        device.Recover();
+    }
+
+    [Theory]
+    [InlineData(10, false)]
+    [InlineData(20, false)]
+    [InlineData(40, true)]
+    [InlineData(200, true)]
+    [InlineData(1_000, true)]
+    public void A_device_that_is_fixed_to_full_prediction_keeps_its_frames_short(int tickCostMs, bool skipsTicks)
+    {
+        var device = new SlowDevice(tickCostMs);
+        var (ada, bob) = (device.Player, device.World.Join("Bob"));
+        var (match, random) = (device.World.World(null).Parts.Motion.Rollback!, new Random(1));
+        var (keyframes, lastTick) = (match.Keyframes, match.Recorder.Tick + (30 * 30));
+        ada.Prediction.Fixed = PredictionLevel.Full;
+
+        device.PlayUntil(() =>
+        {
+            bob.Move(new TopDownInput((sbyte)random.Next(-99, 100), 0));
+            Assert.InRange(match.Recorder.Tick - ada.ClientCore.Rollback!.Replica.Tick, -30, skipsTicks ? 150 : 30);
+            return match.Recorder.Tick > lastTick;
+        });
+
+        device.AssertFramesWereShort();
+        Assert.Equal(skipsTicks, match.Keyframes > keyframes);
+        Assert.DoesNotContain(device.World.Log, line => line.Contains("checksum", StringComparison.Ordinal));
         device.Recover();
     }
 
@@ -303,25 +329,22 @@ public sealed partial class PredictionLevelTests
     }
 
     /// <summary>A player whose frames last as long as their ticks take. Messages wait for the next frame.</summary>
-    private sealed class SlowDevice
+    private sealed class SlowDevice : TimeProvider
     {
-        private readonly TestWorld _world = new(
-            () => new Parade { IsRollback = true },
-            1,
-            new()
-            {
-                Network = new() { LatencyMs = 60, Datagrams = false },
-            }
-        );
+        private const int DrawingMs = 16;
+
         private readonly Queue<byte[]> _waiting = [];
         private int _tickCostMs;
-        private int _ticks;
+        private long _nowMs;
+        private long _longestFrameMs;
 
         public SlowDevice(int tickCostMs)
         {
-            (Player, _tickCostMs) = (_world.Join("Ada"), tickCostMs);
+            (Player, _tickCostMs) = (World.Join("Ada"), tickCostMs);
             Player.FrameMs = TimeSpan.FromDays(1).TotalMilliseconds;
-            Player.ClientCore.Rollback!.Replica.Stepped += (_, _, _) => _ticks++;
+            Player.ClientCore.Cache.Db.Meter.Clock = this;
+            Player.ClientCore.Rollback!.Replica.Stepped += (player, _, _) =>
+                _nowMs += player == Player.Id ? _tickCostMs : 0;
             Player.Client.Drops = message =>
             {
                 _waiting.Enqueue(message);
@@ -329,35 +352,57 @@ public sealed partial class PredictionLevelTests
             };
         }
 
+        public TestWorld World { get; } =
+            new(
+                () => new Parade { IsRollback = true },
+                1,
+                new()
+                {
+                    Network = new()
+                    {
+                        LatencyMs = 60,
+                        Datagrams = false,
+                        DirectLinks = false,
+                    },
+                }
+            );
+
         public TestPlayer Player { get; }
 
-        public int TicksOfLongestFrame { get; private set; }
+        public override long TimestampFrequency => 1_000;
+
+        public override long GetTimestamp() => _nowMs;
 
         public void PlayUntil(Func<bool> isDone)
         {
             for (var frames = 0; !isDone(); frames++)
             {
-                Assert.InRange(frames, 0, 1_000);
-                _ticks = 0;
+                Assert.InRange(frames, 0, 2_000);
+                var startMs = _nowMs;
                 while (_waiting.TryDequeue(out var message))
                     Player.ClientCore.ReceiveServer(message, Player.Client.NowMs);
                 Player.RunFrame();
-                TicksOfLongestFrame = Math.Max(TicksOfLongestFrame, _ticks);
-                var busyMs = _ticks * _tickCostMs;
-                Player.Prediction.Charge(frames: 1, busyMs + 16, busyMs);
-                _world.Advance((busyMs + 16) / 1_000.0);
+                var busyMs = _nowMs - startMs;
+                _nowMs += DrawingMs;
+                _longestFrameMs = Math.Max(_longestFrameMs, busyMs);
+                Player.Prediction.Charge(frames: 1, busyMs + DrawingMs, busyMs);
+                World.Advance((busyMs + DrawingMs) / 1_000.0);
             }
         }
+
+        /// <summary>A burst of catching up, and one rollback by a round trip.</summary>
+        public void AssertFramesWereShort() => Assert.InRange(_longestFrameMs, 1, 250 + (6 * _tickCostMs));
 
         /// <summary>The device becomes fast, and must simulate again in the same connection.</summary>
         public void Recover()
         {
             var (connection, tick) = (
                 Player.Client.Connection,
-                _world.World(null).Parts.Motion.Rollback!.Recorder.Tick
+                World.World(null).Parts.Motion.Rollback!.Recorder.Tick
             );
             (_tickCostMs, Player.Prediction.Fixed) = (0, PredictionLevel.Full);
             PlayUntil(() => Player.ClientCore.Rollback?.Replica.ConfirmedTick > tick + 90);
+            Assert.True(Player.ClientCore.Rollback!.Replica.Tick > Player.ClientCore.Rollback.Replica.ConfirmedTick);
             Assert.Same(connection, Player.Client.Connection);
         }
     }

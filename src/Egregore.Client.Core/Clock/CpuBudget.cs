@@ -4,7 +4,7 @@ namespace Egregore.Client;
 
 /// <summary>Decides how much a client predicts, from the time that the engine takes on its device.</summary>
 /// <remarks>
-/// A client that falls behind has more ticks to repeat, and falls further behind. So it steps down within about a
+/// A client that cannot keep up draws few frames, and shows the room ever later. So it steps down within about a
 /// second. It cannot know the cost of a higher level without trying, and backs off after each failed attempt, as an
 /// adaptive video player does. See docs/guides/slow-devices.md.
 /// </remarks>
@@ -16,7 +16,7 @@ public sealed class CpuBudget
     private const int SmoothFrameMs = 21;
     private const int DebtMsMax = 500;
 
-    // One stall, such as a garbage collection, is no overload, unless it leaves a backlog.
+    // One stall, such as a garbage collection, is no overload.
     private const int StallMsMax = 300;
 
     // Code is slow when it first runs, so this much debt is forgiven in the first seconds.
@@ -40,10 +40,9 @@ public sealed class CpuBudget
     private double _nowMs;
     private double _debtMs;
     private double _forgivenMs;
-    private bool _hasStalled;
     private (double PassedMs, double BusyMs, double BudgetMs) _window;
 
-    /// <summary>A level to keep whatever it costs. Default null: the level follows the device.</summary>
+    /// <summary>A level to keep, however slow the device is. Default null: the level follows the device.</summary>
     /// <exception cref="ArgumentOutOfRangeException">It is no level.</exception>
     public PredictionLevel? Fixed
     {
@@ -55,9 +54,6 @@ public sealed class CpuBudget
     public PredictionLevel Level { get; internal set; }
 
     internal PredictionLevel Wanted => Fixed ?? _affordable;
-
-    /// <summary>Whether the client cannot keep up, and waits for the server to lower its level.</summary>
-    internal bool IsExceeded => Fixed is null && _affordable > Level;
 
     /// <summary>For hosts: reports the frames since the last call. Call it at least four times a second.</summary>
     /// <param name="frames">Their number.</param>
@@ -72,20 +68,12 @@ public sealed class CpuBudget
         var excessMs = (passedMs > frames * SmoothFrameMs ? busyMs : 0) - budgetMs;
         var forgivenMs = _nowMs < WarmUpMs ? Math.Min(Math.Max(0, excessMs), WarmUpDebtMs - _forgivenMs) : 0;
         _forgivenMs += forgivenMs;
-        _hasStalled = excessMs > StallMsMax;
         _debtMs = Math.Clamp(_debtMs + Math.Min(excessMs - forgivenMs, StallMsMax), 0, DebtMsMax);
         _window = (_window.PassedMs + passedMs, _window.BusyMs + busyMs, _window.BudgetMs + budgetMs);
         if (_debtMs == DebtMsMax && _affordable != PredictionLevel.None)
             StepDown();
         else if (_window.PassedMs >= CalmMs)
             TryStepUp(_window.BusyMs / _window.BudgetMs);
-    }
-
-    /// <summary>Many ticks wait. If the engine's own stall has left them, running them would stall it again.</summary>
-    internal void OnBacklog()
-    {
-        if (_hasStalled && Fixed is null && _affordable == PredictionLevel.Full)
-            StepDown();
     }
 
     private void StepDown()

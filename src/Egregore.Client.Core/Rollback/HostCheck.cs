@@ -48,7 +48,8 @@ internal sealed class HostCheck(ClientContext context, ServerSession server, Rep
         if (!server.IsLive)
             return;
         _liveSeconds++;
-        if (context.Budget.Wanted != PredictionLevel.Full)
+        var isOverloaded = replica.Tick > 0 && replica.Tick < replica.ConfirmedTick;
+        if (context.Budget.Wanted != PredictionLevel.Full || isOverloaded)
             _checkedSecond = _liveSeconds;
         else if (_liveSeconds - _checkedSecond > UncheckedSecondsMax)
             Warn(HostWarning.NoChecksum);

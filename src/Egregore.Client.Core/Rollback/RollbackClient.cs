@@ -24,9 +24,6 @@ public sealed class RollbackClient
     // After this long without a rollback, earlier ones no longer call for input delay.
     private const int QuietMs = 3_000;
 
-    // An overloaded client runs confirmed ticks, and so raises their events, until it is this far behind.
-    private const int BacklogMsMax = 1_000;
-
     private readonly ClientContext _context;
     private readonly ServerSession _server;
     private readonly Prediction _prediction;
@@ -34,6 +31,7 @@ public sealed class RollbackClient
     private readonly InputExchanges? _exchanges;
     private readonly GameEvents _events;
     private readonly Func<PeerId, bool> _isAhead;
+    private readonly SimulationTime _time;
     private readonly byte[] _payload;
     private double _depthMs;
     private long _rolledBackMs;
@@ -55,6 +53,7 @@ public sealed class RollbackClient
         _neighbours = neighbours;
         _exchanges = exchanges;
         _events = events;
+        _time = new SimulationTime(context.Cache.Db.Meter);
         _payload = new byte[InputDigest.SizeMax + InputRuns.SizeMax(_context.Motion.InputSizeBytes)];
         _isAhead = player => _exchanges?.Find(player) is { State: ExchangeState.Ahead };
         Replica = _context.Cache.BeginRollback();
@@ -109,6 +108,8 @@ public sealed class RollbackClient
     /// <summary>The server sends rows and snapshots from now on.</summary>
     internal void Stop()
     {
+        // This raises the events that the server will not send, so it may take the time of a whole burst.
+        _time.Refill();
         Run(Replica.ConfirmedTick);
         Replica.Stop(_events);
         _context.Cache.EndRollback();
@@ -120,6 +121,7 @@ public sealed class RollbackClient
     /// <summary>For benchmarks: rolls back the newest ticks and repeats them, as a late input would.</summary>
     public void Resimulate(int ticks)
     {
+        _time.Refill();
         Replica.Invalidate(Replica.Tick + 1 - ticks);
         Run(Replica.Tick);
     }
@@ -161,7 +163,7 @@ public sealed class RollbackClient
         if (Replica.Tick == 0 || tick < from)
             return true;
         inputs.OnReport(tick, header);
-        if (CannotCatchUp() || !Replica.Confirm(tick, payload[SnapshotHeader.SizeBytes..]))
+        if (!Replica.Confirm(tick, payload[SnapshotHeader.SizeBytes..]))
             return true;
         foreach (var neighbour in _neighbours.All)
         {
@@ -180,18 +182,6 @@ public sealed class RollbackClient
     }
 
     /// <summary>
-    /// Where a tick takes longer than it lasts, each frame leaves more ticks for the next. The replica then stops, and
-    /// waits for the rows of a lower level.
-    /// </summary>
-    private bool CannotCatchUp()
-    {
-        if (_server.TimeMs - _context.Clock.TimeOf(Replica.ConfirmedTick) <= BacklogMsMax)
-            return false;
-        _context.Budget.OnBacklog();
-        return _context.Budget.IsExceeded;
-    }
-
-    /// <summary>
     /// The average depth, or that of the fastest link if it is less. So a player without links cannot slow down linked
     /// ones by changing its input more often than they do.
     /// </summary>
@@ -207,30 +197,36 @@ public sealed class RollbackClient
         return depthMs;
     }
 
+    /// <summary>Repeats the mispredicted ticks, and then runs up to a tick, as far as there is time.</summary>
     private void Run(long tick)
     {
         AddInputs();
-        Replica.IsConfirmedOnly = _context.Budget.IsExceeded;
+        if (Replica.Tick == 0 || !_time.TryBegin())
+            return;
         if (Replica.StaleTicks is > 0 and var ticks)
         {
             // A press between two frames repeats the newest tick, which says nothing about the network.
             if (ticks > 1 || _prediction.ChangedTick != Replica.Tick)
                 CountRollback(ticks);
             Replica.Advance(Replica.Tick);
-            _context.Cache.RaiseChanges(new(ChangeKind.Corrected, _context.Clock.TimeOf(Replica.Tick)));
+            RaiseChanges(ChangeKind.Corrected);
         }
 
         // Rows are drawn between the two newest ticks, so a long frame must report both.
-        if (tick > Replica.Tick + 1)
-        {
-            Replica.Advance(tick - 1);
-            _context.Cache.RaiseChanges(new(ChangeKind.Early, _context.Clock.TimeOf(Replica.Tick)));
-        }
-
-        Replica.Advance(tick);
-        _context.Cache.RaiseChanges(new(ChangeKind.Early, _context.Clock.TimeOf(Replica.Tick)));
+        tick = Math.Min(tick, Replica.HorizonTick);
+        var first = Replica.Tick;
+        while (Replica.Tick < tick - 1 && _time.Charge())
+            Replica.Advance(Replica.Tick + 1);
+        if (Replica.Tick > first)
+            RaiseChanges(ChangeKind.Early);
+        Replica.Advance(_time.Charge() ? tick : Replica.Tick);
+        RaiseChanges(ChangeKind.Early);
+        _time.Charge();
         Replica.RaiseEvents(_events);
     }
+
+    private void RaiseChanges(ChangeKind kind) =>
+        _context.Cache.RaiseChanges(new(kind, _context.Clock.TimeOf(Replica.Tick)));
 
     private void CountRollback(int ticks)
     {

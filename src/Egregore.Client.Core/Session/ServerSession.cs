@@ -201,9 +201,8 @@ internal sealed class ServerSession(ClientContext context, Prediction prediction
         var isDue = _askedLevel is null
             ? context.Budget.Wanted != context.Budget.Level
             : context.NowMs - _askedMs >= LevelRetryMs;
-        // A step down is never withdrawn, since the replica may have skipped ticks meanwhile.
         if (isDue && IsLive)
-            AskForLevel(_askedLevel > context.Budget.Level ? _askedLevel.Value : context.Budget.Wanted);
+            AskForLevel(context.Budget.Wanted);
     }
 
     public void AskForLevel(PredictionLevel level)

@@ -102,7 +102,7 @@ internal sealed class RollbackMatch
         var state = session.PartState<State>();
         // The ticks that the last connection has missed come before the keyframe, so that their events play.
         state.Viewer =
-            Simulates(session) && state.Viewer is { } before ? new(before.AckedTick) { WantsKeyframe = true } : null;
+            Simulates(session) && state.Viewer is { } before ? new(before.AckedTick) { State = ReplicaState.Behind } : null;
         if (state.Viewer is null)
             _transactor.Sessions.Find(session.Id)!.Viewer.SimulatedTicks = default;
     }
@@ -183,7 +183,8 @@ internal sealed class RollbackMatch
             && confirmedTick <= viewer.SentTick
         )
         {
-            (viewer.AckedTick, viewer.WantsKeyframe) = (confirmedTick, digest.State != ReplicaState.Synchronized);
+            viewer.AckedTick = confirmedTick;
+            viewer.State = digest.State;
             viewer.HasLoaded |= !viewer.WantsKeyframe;
             payload[..size].CopyTo(viewer.Digest);
         }
@@ -253,7 +254,7 @@ internal sealed class RollbackMatch
 
         if (!needsKeyframe)
             return;
-        if (viewer is { WantsKeyframe: true, HasLoaded: true })
+        if (viewer is { State: ReplicaState.Desynchronized, HasLoaded: true })
             _log.ChecksumDiffered(session.Peer, viewer.AckedTick, nowMs);
         _message.Clear();
         Recorder.WriteKeyframe(_message);
@@ -386,7 +387,10 @@ internal sealed class RollbackViewer(long keyframeTick = 0, long keyframeMs = 0)
     /// <summary>Whether the client has reported that it runs from the keyframe.</summary>
     public bool HasLoaded { get; set; }
 
-    public bool WantsKeyframe { get; set; }
+    /// <summary>What the client has last reported.</summary>
+    public ReplicaState State { get; set; } = ReplicaState.Synchronized;
+
+    public bool WantsKeyframe => State != ReplicaState.Synchronized;
 
     /// <summary>The newest <see cref="InputDigest"/>.</summary>
     public byte[] Digest { get; } = new byte[InputDigest.SizeMax];

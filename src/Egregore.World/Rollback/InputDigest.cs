@@ -61,4 +61,7 @@ public enum ReplicaState : byte
 
     /// <summary>A checksum did not match, so the client asks for a keyframe.</summary>
     Desynchronized,
+
+    /// <summary>Its device cannot run the confirmed ticks in time, so the client asks for a keyframe.</summary>
+    Behind,
 }

@@ -25,6 +25,9 @@ public sealed class Replica : ITransactionRunner
 
     private const int EventShiftMs = 100;
 
+    // With more confirmed ticks than this still to run, it skips them by a keyframe.
+    private const int BacklogMsMax = 1_000;
+
     private readonly Simulation _simulation;
     private readonly PeerId _self;
     private readonly PublicState _state;
@@ -66,6 +69,9 @@ public sealed class Replica : ITransactionRunner
 
     public long ConfirmedTick { get; private set; }
 
+    /// <summary>The last tick that it would predict.</summary>
+    public long HorizonTick => ConfirmedTick + _clock.TickAt(PredictedMsMax);
+
     /// <summary>The newest confirmed tick with a patch, a call or an event.</summary>
     public long EntryTick { get; private set; }
 
@@ -96,9 +102,6 @@ public sealed class Replica : ITransactionRunner
     /// Whether it runs each predicted tick twice, and reports a difference to <see cref="Differed"/>.
     /// </summary>
     public bool ChecksDeterminism { get; set; }
-
-    /// <summary>Whether it runs no unconfirmed tick, and so none twice.</summary>
-    public bool IsConfirmedOnly { get; set; }
 
     /// <summary>The size of an avatar in keyframes and patches, in bytes.</summary>
     public int AvatarBytes => _state.AvatarBytes;
@@ -132,7 +135,7 @@ public sealed class Replica : ITransactionRunner
             return false;
         List<PublicState.Item>? own = null;
         var hasDiffered = State == ReplicaState.Desynchronized;
-        if (hasDiffered && tick == ConfirmedTick)
+        if (hasDiffered && tick == ConfirmedTick && tick <= Tick - StaleTicks)
         {
             Undo(tick + 1);
             own = _state.List();
@@ -166,9 +169,9 @@ public sealed class Replica : ITransactionRunner
     }
 
     /// <summary>
-    /// Applies the server's confirmed ticks, up to the given tick. If that is beyond <see cref="Tick"/>, call
-    /// <see cref="Advance"/> before the next confirmation. Returns false if it is malformed, adds nothing, or starts
-    /// after the confirmed tick.
+    /// Takes the server's confirmed ticks, up to the given tick, for <see cref="Advance"/>. Returns false if the
+    /// confirmation is malformed, adds nothing or starts after the confirmed tick, or if the replica is
+    /// <see cref="ReplicaState.Behind"/>.
     /// </summary>
     public bool Confirm(long tick, ReadOnlySpan<byte> confirmation)
     {
@@ -176,6 +179,11 @@ public sealed class Replica : ITransactionRunner
         var (from, checksum) = (tick - reader.Byte(), reader.UInt32());
         if (reader.Failed || Tick == 0 || from > ConfirmedTick || tick <= ConfirmedTick)
             return false;
+        if (!HasRoomUntil(tick))
+        {
+            State = State == ReplicaState.Synchronized ? ReplicaState.Behind : State;
+            return false;
+        }
 
         var (slots, next) = (reader.Byte(), 0);
         for (var i = 0; i < slots && !reader.Failed; i++)
@@ -282,9 +290,7 @@ public sealed class Replica : ITransactionRunner
     {
         if (Tick == 0)
             return;
-        tick = Math.Max(Tick, Math.Min(tick, ConfirmedTick + _clock.TickAt(PredictedMsMax)));
-        if (IsConfirmedOnly)
-            tick = Math.Min(tick, ConfirmedTick);
+        tick = Math.Max(Tick, Math.Min(tick, HorizonTick));
         Undo(_staleTick);
         _staleTick = long.MaxValue;
         while (Tick < tick)
@@ -372,6 +378,15 @@ public sealed class Replica : ITransactionRunner
     {
         if (_simulation.Db.Definition.FindReducer(call.Reducer) is { IsPredicted: true, IsInternal: false } reducer)
             Run(reducer, ReadValid(reducer, call), seat);
+    }
+
+    /// <summary>Whether the ticks that still have to run leave room for more.</summary>
+    private bool HasRoomUntil(long tick)
+    {
+        var doneTick = Math.Min(ConfirmedTick, Tick - StaleTicks);
+        return State != ReplicaState.Behind
+            && ConfirmedTick - doneTick <= _clock.TickAt(BacklogMsMax)
+            && tick - doneTick <= InputHistory.TicksMax;
     }
 
     private ref TickInfo InfoOf(long tick) => ref _ticks[tick & InputHistory.TicksMax];
