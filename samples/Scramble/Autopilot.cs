@@ -39,7 +39,8 @@ public sealed partial class Autopilot : GameSystem
         if (FindCrossing(course.FloorsWith(all), own.Position) is not { } crossing)
             return new CharacterInput(X: 0, Y: -sbyte.MaxValue);
 
-        var input = Cross(crossing, own, course.CentreX + Course.LaneOf(seat), RunPace + (PacePerSeat * seat));
+        var pace = RunPace + (PacePerSeat * (seat % Entrants.FilledSeats));
+        var input = Cross(crossing, own, course.CentreX + Course.LaneOf(seat), pace);
         if (own.IsGrounded && luck > HopsAboveLuck && all.Any(obstacle => IsBarNear(obstacle.Body, own.Position)))
             input = Press(input, CharacterButtons.Jump);
         return luck < ShovesBelowLuck ? Press(input, CharacterButtons.Primary) : input;

@@ -14,7 +14,8 @@ internal sealed class Course
     private const int SeatsPerRow = 6;
     private const double LaneWidth = 1.8;
     private const double FrontRowZ = 0.5;
-    private const double BackRowZ = 2;
+    private const double SecondRowZ = 2;
+    private const double RowSpacing = 0.6;
     private const double DropHeight = 1.5;
 
     public static readonly Level Level = Levels.Courses;
@@ -41,12 +42,12 @@ internal sealed class Course
 
     public static Course Of(int round) => All[round];
 
-    /// <summary>A seat's offset from the centre line. Seats fill two staggered rows, from the middle out.</summary>
+    /// <summary>A seat's offset from the centre line. Seats fill staggered rows, from the middle out.</summary>
     public static double LaneOf(int seat)
     {
         var side = seat % 2 == 0 ? -1 : 1;
         var pair = seat % SeatsPerRow / 2;
-        var stagger = seat < SeatsPerRow ? 0.5 : 1;
+        var stagger = seat / SeatsPerRow % 2 == 0 ? 0.5 : 1;
         return side * LaneWidth * (pair + stagger);
     }
 
@@ -56,7 +57,8 @@ internal sealed class Course
     {
         var area = Checkpoints[checkpoint];
         var middleX = (area.Min.X + area.Max.X) / 2;
-        var rowZ = seat < SeatsPerRow ? FrontRowZ : BackRowZ;
+        var row = seat / SeatsPerRow;
+        var rowZ = row == 0 ? FrontRowZ : SecondRowZ + ((row - 1) * RowSpacing);
         return Position.At(middleX + LaneOf(seat), area.Min.Y + DropHeight, area.Min.Z + rowZ);
     }
 

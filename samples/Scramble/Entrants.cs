@@ -1,9 +1,12 @@
 using Egregore;
 
-/// <summary>Seats the players. Bots take the free seats, race on for leavers, and leave with the last person.</summary>
+/// <summary>Seats the players. Bots fill a small field, race on for leavers, and leave with the last person.</summary>
 public sealed partial class Entrants(bool hasBots) : GameSystem
 {
-    public const int Seats = 12;
+    public const int Seats = 32;
+
+    /// <summary>Bots fill the field up to this size.</summary>
+    public const int FilledSeats = 12;
 
     private static readonly string[] BotNames =
     [
@@ -48,17 +51,13 @@ public sealed partial class Entrants(bool hasBots) : GameSystem
 
     private static void Admit(ReducerContext ctx, bool isBot)
     {
+        if (Racers.Count >= FilledSeats && Placings.Standings().LastOrDefault(racer => racer.IsBot) is { } lastBot)
+            ctx.RemoveBot(lastBot.Player);
         if (Racers.Count == Seats)
-            RemoveLastBot(ctx);
+            throw ctx.Reject("The race is full.");
         var taken = Racers.Rows.Select(racer => racer.Seat);
         var seat = Enumerable.Range(0, Seats).Except(taken).First();
         Racing.PutAtCheckpoint(ctx, new Racer(ctx.Sender, seat, isBot, Points: 0, Place: 0, Checkpoint: 0));
-    }
-
-    private static void RemoveLastBot(ReducerContext ctx)
-    {
-        var bot = Placings.Standings().LastOrDefault(racer => racer.IsBot) ?? throw ctx.Reject("The race is full.");
-        ctx.RemoveBot(bot.Player);
     }
 
     private void AddBots(ReducerContext ctx)
@@ -66,7 +65,7 @@ public sealed partial class Entrants(bool hasBots) : GameSystem
         if (!hasBots)
             return;
         var taken = Racers.Rows.Select(racer => NameOf(racer.Player)).ToArray();
-        foreach (var name in BotNames.Except(taken).Take(Seats - Racers.Count))
+        foreach (var name in BotNames.Except(taken).Take(FilledSeats - Racers.Count))
             ctx.AddBot(name);
     }
 

@@ -1,13 +1,13 @@
 using Egregore;
 using Egregore.Physics;
 
-/// <summary>An obstacle race for twelve, in three rounds. Every client simulates it, including the bots.</summary>
+/// <summary>An obstacle race for up to 32, in three rounds. Every client simulates it, including the bots.</summary>
 [RemovedTable("Npcs", "NpcRecords")]
 public partial class Scramble : Game
 {
     public const int TicksPerSecond = 30;
 
-    /// <summary>Whether bots take the free seats. Default true.</summary>
+    /// <summary>Whether bots fill a small field. Default true.</summary>
     public bool HasBots { get; init; } = true;
 
     /// <summary>Whether only the server simulates the race, for comparison. Default false.</summary>

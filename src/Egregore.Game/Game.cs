@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Text;
 using Egregore.Internal;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Rollback;
 
@@ -24,9 +25,10 @@ public abstract partial class Game : GameSystem
 
     /// <summary>
     /// The maximum number of players in one room, 1 to 1,000, or 0 for a game without rooms. Default 64. With
-    /// <see cref="Netcode.Rollback"/>, 16 is both the default and the limit, and the main world has as many seats.
+    /// <see cref="Netcode.Rollback"/>, the limit is 32, and the main world has as many seats as a room. The default is
+    /// then 16, the most that can all link to each other.
     /// </summary>
-    public virtual int PlayersMax => Netcode == Netcode.Rollback ? InputDigest.SlotsMax : 64;
+    public virtual int PlayersMax => Netcode == Netcode.Rollback ? 1 + ProtocolLimits.RollbackLinksMax : 64;
 
     /// <summary>
     /// The maximum number of players whose last position a world stores for their return, 1 to 1,000,000. The least
@@ -244,8 +246,8 @@ public abstract partial class Game : GameSystem
     {
         var problem =
             (_motion ??= Motion) is Still ? "needs a Motion. For inputs alone, use new Controls<TInput>()"
-            : PlayersMax > InputDigest.SlotsMax
-                ? $"allows {InputDigest.SlotsMax} players, but PlayersMax is {PlayersMax}"
+            : PlayersMax > ProtocolLimits.RollbackPlayersMax
+                ? $"allows {ProtocolLimits.RollbackPlayersMax} players, but PlayersMax is {PlayersMax}"
             : ZoneCells > 0 ? "allows no zones, since every client simulates the whole world. Remove ZoneCells"
             : Visibility is not null ? "allows no fog of war, since every client has all positions. Remove Visibility"
             : ReplaySeconds is < 0 or > 86_400 ? $"needs ReplaySeconds of 0 to 86,400, not {ReplaySeconds}"

@@ -12,7 +12,7 @@ public enum Netcode
     /// <summary>
     /// Every client simulates the whole public world from all players' inputs, and rolls back when it has mispredicted
     /// an input. The server runs the same ticks, and decides which inputs count. It suits sports, fighting, racing and
-    /// strategy games in rooms of up to 16 players. It needs a motion, and allows neither zones nor fog of war.
+    /// strategy games in rooms of up to 32 players. It needs a motion, and allows neither zones nor fog of war.
     /// </summary>
     Rollback,
 }

@@ -78,6 +78,12 @@ public static class ProtocolLimits
     /// </summary>
     public const int SeenPlayersMax = 16;
 
+    /// <summary>The maximum number of players in a rollback room.</summary>
+    public const int RollbackPlayersMax = 32;
+
+    /// <summary>The direct links of a client in a rollback room. It gets other players' inputs from the server.</summary>
+    public const int RollbackLinksMax = 15;
+
     /// <summary>The jitter margin that a client adds to the delay with which it draws a player.</summary>
     public const int JitterMs = 10;
 

@@ -1,5 +1,5 @@
+using Egregore.Protocol;
 using Egregore.World;
-using Egregore.World.Rollback;
 
 namespace Egregore.Server.Core;
 
@@ -26,7 +26,7 @@ internal sealed class WorldSettings
         Kind = kind;
         Motion = (IMotion)definition.Motion!;
         Clock = new MotionClock(Motion.TickRateHz);
-        var rollbackSessionsMax = game.PlayersMax > 0 ? game.PlayersMax : InputDigest.SlotsMax;
+        var rollbackSessionsMax = game.PlayersMax > 0 ? game.PlayersMax : ProtocolLimits.RollbackPlayersMax;
         Options = options with
         {
             TickRateHz = HasTicks ? Motion.TickRateHz : options.TickRateHz,

@@ -11,7 +11,7 @@ public sealed partial class CombinationTests
     [InlineData("zones seats", "Remove LocalPlayersMax or ZoneCells")]
     [InlineData("zones roomless", "Remove PlayersMax or ZoneCells")]
     [InlineData("rollback fog", "Remove Visibility")]
-    [InlineData("rollback crowd", "allows 16 players, but PlayersMax is 17")]
+    [InlineData("rollback crowd", "allows 32 players, but PlayersMax is 33")]
     [InlineData("rollback private", "Move such fields into a private table")]
     [InlineData("rollback rows", "remove its [Owner] or [Visibility]")]
     [InlineData("rollback still", "Netcode.Rollback needs a Motion")]
@@ -55,7 +55,7 @@ public sealed partial class CombinationTests
 
         public override int LocalPlayersMax => Has("seats") ? 2 : 1;
 
-        public override int PlayersMax => Has("roomless") ? 0 : 16 + (Has("crowd") ? 1 : 0);
+        public override int PlayersMax => Has("roomless") ? 0 : 16 + (Has("crowd") ? 17 : 0);
 
         public override int ReplaySeconds => Has("replays") ? 10 : 0;
 

@@ -396,10 +396,7 @@ public sealed partial class PredictionLevelTests
         /// <summary>The device becomes fast, and must simulate again in the same connection.</summary>
         public void Recover()
         {
-            var (connection, tick) = (
-                Player.Client.Connection,
-                World.World(null).Parts.Motion.Rollback!.Recorder.Tick
-            );
+            var (connection, tick) = (Player.Client.Connection, World.World(null).Parts.Motion.Rollback!.Recorder.Tick);
             (_tickCostMs, Player.Prediction.Fixed) = (0, PredictionLevel.Full);
             PlayUntil(() => Player.ClientCore.Rollback?.Replica.ConfirmedTick > tick + 90);
             Assert.True(Player.ClientCore.Rollback!.Replica.Tick > Player.ClientCore.Rollback.Replica.ConfirmedTick);

@@ -1,6 +1,5 @@
 using Egregore.Client.Core.Mesh;
 using Egregore.Protocol;
-using Egregore.World.Rollback;
 
 namespace Egregore.Client.Core;
 
@@ -18,6 +17,7 @@ internal sealed class PeerNetwork : IMeshPlatform
 
     // In a rollback room, offers to a player who cannot link would otherwise keep the server busy.
     private const int RollbackRetryMsMax = 120_000;
+    private const int RollbackNearLinks = ProtocolLimits.RollbackLinksMax - LinkChooser.LongLinksWanted;
 
     private readonly ClientContext _context;
     private readonly ServerSession _server;
@@ -39,9 +39,9 @@ internal sealed class PeerNetwork : IMeshPlatform
         _server = server;
         _crypto = crypto;
         _neighbours = neighbours;
-        // In a rollback room, every player needs the inputs of all others.
+        // In a rollback room, every player needs the inputs of all others, so it links to as many as it may.
         Mesh = context.World.IsRollback
-            ? new MeshNode(this, name, seed, InputDigest.SlotsMax, RollbackRetryMsMax)
+            ? new MeshNode(this, name, seed, RollbackNearLinks, RollbackRetryMsMax)
             : new MeshNode(this, name, seed, MeshNode.NearLinksDefault, MeshNode.RetryMsMaxDefault);
         Guard = new RelayGuard(context.Motion.TickRateHz);
         Permissions = new LinkPermissions(context, server, neighbours, Mesh);

@@ -25,8 +25,8 @@ internal sealed class LinkChooser(
 )
 {
     public const int WellLinkedMin = 4;
+    public const int LongLinksWanted = 4;
 
-    private const int LongLinksWanted = 4;
     private const int DialsMax = 4;
 
     // A new link costs two handshakes. So it replaces only an older link, and one whose peer is twice as far away.

@@ -102,7 +102,9 @@ internal sealed class RollbackMatch
         var state = session.PartState<State>();
         // The ticks that the last connection has missed come before the keyframe, so that their events play.
         state.Viewer =
-            Simulates(session) && state.Viewer is { } before ? new(before.AckedTick) { State = ReplicaState.Behind } : null;
+            Simulates(session) && state.Viewer is { } before
+                ? new(before.AckedTick) { State = ReplicaState.Behind }
+                : null;
         if (state.Viewer is null)
             _transactor.Sessions.Find(session.Id)!.Viewer.SimulatedTicks = default;
     }

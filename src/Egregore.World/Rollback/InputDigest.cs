@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using Egregore.Protocol;
 
 namespace Egregore.World.Rollback;
 
@@ -14,11 +15,11 @@ namespace Egregore.World.Rollback;
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public readonly record struct InputDigest(uint ConfirmedTick, byte Count, ReplicaState State)
 {
-    /// <summary>The maximum number of slots in one digest: all players of a room.</summary>
-    public const int SlotsMax = 16;
-
     /// <summary>The size of the longest digest with its changes, in bytes.</summary>
     public const int SizeMax = HeadBytes + (SlotsMax * ChangesPerSlotMax * ChangeBytes);
+
+    /// <summary>The client itself, and those from which it hears directly.</summary>
+    private const int SlotsMax = 1 + ProtocolLimits.RollbackLinksMax;
 
     /// <summary>The server forwards a player's further changes.</summary>
     internal const int ChangesPerSlotMax = 12;

@@ -46,6 +46,8 @@ internal sealed partial class Rink : Game
 
     public int Size { get; init; } = 40;
 
+    public int Seats { get; init; } = 16;
+
     public int RulesVersion { get; init; } = 1;
 
     /// <summary>Changes the rules without changing the version.</summary>
@@ -58,6 +60,8 @@ internal sealed partial class Rink : Game
     public override int SpectatorDelaySeconds => DelaySeconds;
 
     public override int SpectatorsMax => 2;
+
+    public override int PlayersMax => Seats;
 
     protected override Netcode Netcode => Netcode.Rollback;
 

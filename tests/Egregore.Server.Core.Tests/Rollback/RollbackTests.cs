@@ -72,12 +72,30 @@ public sealed class RollbackTests
             world.Join($"Player {i}");
         world.Advance(seconds: 15);
 
-        Assert.All(world.Players, player =>
-            Assert.Equal(
-                15,
-                player.ClientCore.Neighbours.Count(other => other.Path == Client.Core.NeighbourPath.Direct)
-            )
-        );
+        Assert.All(world.Players, player => Assert.Equal(15, CountLinks(player)));
+        Assert.Throws<InvalidOperationException>(() => world.Join("One more"));
+    }
+
+    [Theory]
+    [Trait("Suite", "Full")]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Thirty_two_players_agree_with_at_most_fifteen_links_each(bool hasLinks)
+    {
+        var world = Rink.Start(() => new Rink { Seats = 32 }, Bad with { DirectLinks = hasLinks });
+        for (var i = 0; i < 32; i++)
+            world.Join($"Player {i}");
+        var links = new int[32];
+        for (var second = 0; second < 30; second++)
+        {
+            Play(world, seconds: 1, calls: false);
+            links = [.. world.Players.Select(CountLinks)];
+            Assert.InRange(links.Max(), 0, 15);
+        }
+
+        AssertAgree(world);
+        Assert.InRange(links.Min(), hasLinks ? 10 : 0, hasLinks ? 15 : 0);
+        Assert.Equal(32, HostOf(world).Keyframes);
         Assert.Throws<InvalidOperationException>(() => world.Join("One more"));
     }
 
@@ -605,6 +623,9 @@ public sealed class RollbackTests
         world.Advance(seconds: 5);
         return (world, ada, bob);
     }
+
+    private static int CountLinks(TestPlayer player) =>
+        player.ClientCore.Neighbours.Count(other => other.Path == Client.Core.NeighbourPath.Direct);
 
     private static RollbackMatch HostOf(TestWorld world) => world.World(null).Parts.Motion.Rollback!;
 

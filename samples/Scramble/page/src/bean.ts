@@ -1,8 +1,8 @@
 import * as THREE from 'three';
 import { mergeGeometries } from 'three/addons/utils/BufferGeometryUtils.js';
-import { CROWN, HATS } from './hats';
+import { CROWN, hatOf } from './hats';
 import { fill, lettering, merge, pair, tint, type Part } from './shapes';
-import { COLOURS, GOLD, INK } from './themes';
+import { colourOf, GOLD, INK } from './themes';
 
 const { damp } = THREE.MathUtils;
 const GLOSS = new THREE.MeshPhongMaterial({ vertexColors: true, specular: '#444', shininess: 40 });
@@ -38,9 +38,9 @@ export class Bean extends THREE.Group {
 
   constructor({ seat, tag, isOwn, hasCrown, velocity }: Pose) {
     super();
-    const colour = COLOURS[seat]!;
+    const colour = colourOf(seat);
     const root = new THREE.Bone();
-    const pieces = [merge([...torso(colour), ...(hasCrown ? CROWN : HATS[seat]!)])];
+    const pieces = [merge([...torso(colour), ...(hasCrown ? CROWN : hatOf(seat))])];
     const dark = new THREE.Color(colour).multiplyScalar(0.45);
     for (const side of [-1, 1]) {
       const [arm, leg] = [new THREE.Bone(), new THREE.Bone()];

@@ -138,12 +138,12 @@ export class Director {
     camera.position.set(podium.x + 1.5 * sway, 4, camera.aspect < 1 ? 14 : 10);
     camera.lookAt(podium.x, 3.2, 0);
     confetti.burst({ x: podium.x + MathUtils.randFloatSpread(12), y: 7, z: MathUtils.randFloatSpread(5) }, 2, 4);
-    const poses = standings.map(({ player, seat }, i) => {
+    const poses = standings.flatMap(({ player, seat }, i) => {
       const isOwn = player === world.self;
       const tag = isOwn ? 'YOU' : i < 3 ? world.nameOf(player) : '';
       // A narrow screen shows only the steps, so the player stands in front of them.
-      const at = isOwn && i >= 3 ? { x: podium.x + 1.2, y: 0, z: 2.4 } : podium.spots[i]!;
-      return { seat, at, tag, isOwn, cheers: i < 3, hasCrown: i === 0 };
+      const at = isOwn && i >= 3 ? { x: podium.x + 1.2, y: 0, z: 2.4 } : podium.spots[i];
+      return at ? { seat, at, tag, isOwn, cheers: i < 3, hasCrown: i === 0 } : [];
     });
     this.#view.draw(podium, poses);
   }

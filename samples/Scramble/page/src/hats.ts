@@ -3,8 +3,8 @@ import { GOLD, INK } from './themes';
 
 const FLAT: [number, number, number] = [Math.PI / 2, 0, 0];
 
-/** By seat. The top of a bean's head is at y = 1.5. */
-export const HATS: Part[][] = [
+/** The top of a bean's head is at y = 1.5. */
+const HATS: Part[][] = [
   pair((side) => [['bead', 'white', [0.2, 0.65, 0.12], [0.2 * side, 1.7, 0], [0, 0, -0.25 * side]]]),
   [
     ['cone', '#3d7bff', [0.45, 0.6, 0.45], [0, 1.74, 0]],
@@ -47,3 +47,6 @@ export const CROWN: Part[] = [
     ];
   }),
 ];
+
+/** In a large field, beans of one colour get different hats. */
+export const hatOf = (seat: number) => HATS[(seat + Math.floor(seat / HATS.length)) % HATS.length]!;

@@ -2,10 +2,13 @@ import type { Game, World } from 'egregore';
 import type { Course } from './course';
 import { $, element, reducedMotion, write } from './dom';
 import { ordinal, secondsLeft, SHOVE_COOLDOWN_MS, standingsOf, type Runner } from './race';
-import { COLOURS, ROUNDS } from './themes';
+import { colourOf, ROUNDS } from './themes';
 
-const dot = (seat: number) => Object.assign(element('i'), { style: `background: ${COLOURS[seat]}` });
-const dots = COLOURS.map((_, seat) => $('#track').appendChild(dot(seat)));
+const SEATS = 32;
+const SCORE_ROWS = 12;
+
+const dot = (seat: number) => Object.assign(element('i'), { style: `background: ${colourOf(seat)}` });
+const dots = Array.from({ length: SEATS }, (_, seat) => $('#track').appendChild(dot(seat)));
 /** Each racer's points before the current round. */
 const pointsBefore = new Map<string, number>();
 let [shoutTimer, listed] = [0, ''];
@@ -60,8 +63,14 @@ export function showScores(world: World, race: Game.Race, isShown: boolean) {
     '#scores-title',
     race.round === ROUNDS - 1 ? 'Final scores' : `Scores after round ${race.round + 1} of ${ROUNDS}`,
   );
+  // A player who is further down gets the last row.
+  const lastIndex = Math.max(
+    SCORE_ROWS - 1,
+    standings.findIndex(({ player }) => player === world.self),
+  );
   $('#rows').replaceChildren(
-    ...standings.map(({ player, seat, points }, i) => {
+    ...standings.flatMap(({ player, seat, points }, i) => {
+      if (i >= SCORE_ROWS - 1 && i !== lastIndex) return [];
       const gain = points - (pointsBefore.get(player) ?? points);
       return element(
         'li',

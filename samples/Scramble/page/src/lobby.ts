@@ -21,7 +21,7 @@ export function runLobby(world: World) {
     $('#lobby').hidden = isMatch || !isInLobby(world);
     if (!isInLobby(world)) return;
     const names = world.racers.filter(({ isBot }) => !isBot).map(({ player }) => world.nameOf(player));
-    write('#people', `${names.join(', ')} ${names.length > 1 ? 'are' : 'is'} here. Bots take the free seats.`);
+    write('#people', `${names.join(', ')} ${names.length > 1 ? 'are' : 'is'} here. Bots fill a small field.`);
     const nowMs = performance.now();
     smoothFrames = world.hasRuntime && nowMs - frameMs < SMOOTH_FRAME_MS ? smoothFrames + 1 : 0;
     frameMs = nowMs;

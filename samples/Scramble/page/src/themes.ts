@@ -33,6 +33,7 @@ export const ROUNDS = THEMES.length - 1;
 export const INK = '#2b1a5e';
 export const GOLD = '#ffd23f';
 
-/** By seat. */
 export const COLOURS =
   '#ff4d8d #ffb020 #35d461 #3d7bff #a45cff #ff6a2b #12d1c4 #ff9ed6 #b6e62e #e8303f #f4f1ff #5b4bb5'.split(' ');
+
+export const colourOf = (seat: number) => COLOURS[seat % COLOURS.length]!;

@@ -29,12 +29,13 @@ internal sealed record PhoneRun(PhoneFrames Frames, PhoneVisits Visits)
             throw new BenchException($"{library} does not exist: see \"Phones\" in docs/internals/bench.md.");
         context.Log($"Playing {folder} ...");
         string[] program = ["env", "-C", folder, .. published is null ? ChildProcess.Cli : ["dotnet", "egregore.dll"]];
-        string[] bots = ["bots", LossyLink.Url, "--game", library, "--rooms=1", $"--count={game.PlayersMax - 1}"];
+        var players = Play.Setup.PlayersOf(game);
+        string[] bots = ["bots", LossyLink.Url, "--game", library, "--rooms=1", $"--count={players - 1}"];
         var settings = new
         {
             LossyLink.Url,
             Sample = name,
-            Players = game.PlayersMax,
+            Players = players,
             Seconds = context.Scaled(FrameSeconds),
             Visits = context.Scaled(context.Repeats),
             context.Throttle,

@@ -61,7 +61,7 @@ internal static class Resimulation
                 $"play.{game.Name}_resimulate_ms",
                 "ms",
                 Figure.Of(times),
-                $"{ticks} ticks with {game.PlayersMax} players, in Chromium's interpreter; {times.Length} samples"
+                $"{ticks} ticks with {Setup.PlayersOf(game)} players, in Chromium's interpreter; {times.Length} samples"
             );
         }
         finally

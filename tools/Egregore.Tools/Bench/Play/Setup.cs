@@ -83,6 +83,9 @@ internal sealed record Setup(PlayPart Part)
         }
     }
 
+    /// <summary>The size of a usual match.</summary>
+    public static int PlayersOf(Game game) => game is Scramble ? Entrants.FilledSeats : game.PlayersMax;
+
     public static ServerOptions OptionsOf(Game game, string url, string data, string pages) =>
         ServerOptions.Read(new ConfigurationBuilder().Build(), ServerModules.Of(game), pages) with
         {
