@@ -99,12 +99,15 @@ describe('the timeline', () => {
 });
 
 describe('smoothed fields', () => {
-  it('turns a quaternion along the shorter arc', () => {
+  it('turns a quaternion along the shorter arc, and keeps its length', () => {
     const { table, change, frame } = drawing(['turn'], 100);
     change({ id: 1, turn: { x: 0, y: 0, z: 0, w: 1 } });
     change({ id: 1, turn: { x: -0.6, y: 0, z: 0, w: -0.8 } }, 1000);
     frame(950);
-    expect(table.get(1)).toMatchObject({ turn: { x: 0.3, w: 0.9 } });
+    const [x, w] = [0.3, 0.9].map((part) => expect.closeTo(part / Math.hypot(0.3, 0.9), 9) as number);
+    expect(table.get(1)).toMatchObject({ turn: { x, w } });
+    frame(1000);
+    expect(table.get(1)).toMatchObject({ turn: { x: -0.6, w: -0.8 } });
   });
 
   it('take no rectangle for a quaternion', () => {

@@ -228,6 +228,18 @@ public sealed class BodyTests
     }
 
     [Fact]
+    public void A_body_is_drawn_with_a_rotation_of_length_one()
+    {
+        var start = RigidBody.Box(Position.At(0, 0, 0), width: 1, height: 1);
+        var end = start with { Rotation = new(1, 0, 0, 0) };
+
+        var drawn = Egregore.Physics.Internal.BodyTables.Blend(start, end, fraction: 0.5, current: end);
+
+        Assert.Equal(1, drawn.Rotation.Length(), tolerance: 1e-6);
+        Assert.Equal(drawn.Rotation.W, drawn.Rotation.X);
+    }
+
+    [Fact]
     public void An_update_of_a_tumbling_cube_takes_at_most_twelve_bytes()
     {
         var context = new BenchContext("", _ => { }) { IsQuick = true };

@@ -74,6 +74,7 @@ export class Smoother {
     this.#tracks.forEach((track, key) => {
       const row = table.rowOf(key);
       const values = this.#interpolate(track, timeMs, this.#values);
+      for (const start of this.#quaternions) normalize(values, start, track.versions);
       for (let i = 0; row && i < this.#fields.length; i++) {
         const field = this.#fields[i]!;
         (field[1] ? (row[field[0]] as Row) : row)[field[1] ?? field[0]] = this.#readers![i]!(values, 0);
@@ -191,7 +192,7 @@ export class Smoother {
     // A difference of rotations takes the shorter arc. Only a quaternion has a `w` and the length 1.
     for (const start of this.#quaternions) {
       const at = toAt + start;
-      if (dot(to, at, from, fromAt + start) < 0 && Math.abs(dot(to, at, to, at) - 1) < 0.05)
+      if (dot(to, at, from, fromAt + start) < 0 && isRotation(to, at))
         for (let i = 0; i < 4; i++) difference[start + i]! -= 2 * to[at + i]!;
     }
     return difference;
@@ -209,6 +210,15 @@ function dot(left: number[], leftAt: number, right: number[], rightAt: number): 
   let sum = 0;
   for (let i = 0; i < 4; i++) sum += left[leftAt + i]! * right[rightAt + i]!;
   return sum;
+}
+
+const isRotation = (numbers: number[], at: number) => Math.abs(dot(numbers, at, numbers, at) - 1) < 0.05;
+
+/** Between two rotations, a quaternion is too short, which would shrink a model. One at rest stays as it is. */
+function normalize(values: number[], start: number, versions: number[]): void {
+  const newest = versions.length - values.length + start;
+  const ratio = Math.sqrt(dot(versions, newest, versions, newest) / dot(values, start, values, start));
+  if (isRotation(versions, newest) && Number.isFinite(ratio)) for (let i = 0; i < 4; i++) values[start + i]! *= ratio;
 }
 
 /** Adds to a version what remains of an error at a time. */

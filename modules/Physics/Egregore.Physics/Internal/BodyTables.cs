@@ -32,7 +32,9 @@ public static class BodyTables
     /// <summary>The current body, with the pose that lies a fraction of the way between two earlier ones.</summary>
     public static RigidBody Blend(RigidBody from, RigidBody to, double fraction, RigidBody current)
     {
-        var (at, rotation) = new Pose(from, from.Rotation).Towards(new Pose(to, to.Rotation), fraction);
+        var (at, _) = new Pose(from, from.Rotation).Towards(new Pose(to, to.Rotation), fraction);
+        var isTurning = from.Rotation != to.Rotation && from.Rotation != -to.Rotation;
+        var rotation = isTurning ? FlatValues.Blend(from.Rotation, to.Rotation, fraction) : from.Rotation;
         return current.With(at, rotation, current.Velocity, current.Spin, current.IsAsleep);
     }
 }
@@ -46,7 +48,7 @@ internal readonly struct Pose(in RigidBody body, Quaternion rotation)
 
     public long SinceMs { get; } = body.MovedAtMs;
 
-    /// <summary>Turns along the shorter arc. As in a page, the quaternion is not normalized.</summary>
+    /// <summary>Turns along the shorter arc. The quaternion is not normalized.</summary>
     public (Position At, Quaternion Rotation) Towards(in Pose to, double fraction)
     {
         var a = Rotation;
