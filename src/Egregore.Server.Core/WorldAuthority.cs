@@ -303,12 +303,13 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
 
     private void CountTick(double ms, long nowMs)
     {
-        ServerMeter.TickMs.Record(ms);
         ServerMeter.TickLatencyMs.Record(Loop.Clock.LateMs + ms);
         if (Loop.Clock.JustSkipped > 0)
             ServerMeter.TicksSkipped.Add(Loop.Clock.JustSkipped);
-        _parts.LateTicks.TickDone(Loop.Clock.LateMs + ms, nowMs);
-        _parts.Meter.TickDone(ms);
+        // Steps and reducers mostly run before this part of a tick, as soon as they are due.
+        var workedMs = _parts.LateTicks.TickDone(Loop.Clock.LateMs + ms, nowMs);
+        ServerMeter.TickMs.Record(workedMs);
+        _parts.Meter.TickDone(workedMs);
         _parts.Statistics?.TickDone();
         _parts.Load.TickDone();
     }

@@ -6,7 +6,7 @@ namespace Egregore.Server.Core.Tests;
 /// <summary>The console and the log name what has made a tick late.</summary>
 public sealed partial class LateTickTests
 {
-    private readonly TestWorld _world;
+    private TestWorld _world;
     private int _scanMs;
 
     public LateTickTests()
@@ -32,6 +32,21 @@ public sealed partial class LateTickTests
         var late = _world.World(null).Parts.Meter.Load.LastLateTick!;
         Assert.Equal(("reducer scan", 80), (late.Cause, late.CauseMs));
         Assert.Contains("because of reducer scan, which took 80 ms", Assert.Single(_world.Log, IsAboutLateTicks));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_tick_that_takes_several_periods_keeps_the_blame_and_counts_as_the_longest(bool isStill)
+    {
+        var world = _world = new TestWorld(() => new Scanner { IsStill = isStill, Work = () => Pass(_scanMs) });
+        world.Join("Ada");
+        _scanMs = 170;
+        world.Advance(seconds: 5);
+
+        var load = world.World(null).Parts.Meter.Load;
+        Assert.Equal("reducer scan", load.LastLateTick!.Cause);
+        Assert.Equal(170, load.TickMsMax);
     }
 
     [Fact]
@@ -60,9 +75,13 @@ public sealed partial class LateTickTests
     {
         public Action? Work { get; init; }
 
-        protected override IMotion Motion => new TopDown { TickRateHz = 20 };
+        public bool IsStill { get; init; }
 
-        protected override void OnTick(ReducerContext ctx) { }
+        protected override IMotion Motion => IsStill ? base.Motion : new TopDown { TickRateHz = 20 };
+
+        /// <summary>A world that rests has no late ticks.</summary>
+        [Reducer(EveryMs = 50)]
+        private void StayAwake(ReducerContext ctx) { }
 
         [Reducer(EveryMs = 1_000)]
         private void Scan(ReducerContext ctx) => Work?.Invoke();

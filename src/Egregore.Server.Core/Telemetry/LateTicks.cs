@@ -38,27 +38,35 @@ internal sealed class LateTicks(WorldSettings settings, WorldLoop loop, WorkProf
     private readonly Dictionary<string, int> _counts = [];
     private long _countedSinceMs;
     private TimeSpan _paused = loop.Paused;
+    private bool _hasOverrun;
 
     /// <summary>Null if no tick has been late.</summary>
     public LateTick? Last { get; private set; }
 
     /// <param name="latencyMs">The time from when the tick was due until now.</param>
     /// <param name="nowMs">The server's clock.</param>
-    public void TickDone(double latencyMs, long nowMs)
+    /// <returns>The time that the world has worked since the tick before, in milliseconds.</returns>
+    public double TickDone(double latencyMs, long nowMs)
     {
         profile.SwitchTo(Phases.Upkeep);
-        var paused = loop.Paused;
+        var (paused, workedMs) = (loop.Paused, profile.TotalMs);
+        var followsOverrun = _hasOverrun;
+        _hasOverrun = false;
         if (latencyMs > _periodMs)
         {
             var (cause, causeMs) = FindCause(latencyMs, (paused - _paused).TotalMilliseconds);
-            Last = new LateTick(nowMs, latencyMs, cause, causeMs);
+            _hasOverrun = cause != Phases.Waiting;
+            // The tick after a slow one has waited for that.
+            if (_hasOverrun || !followsOverrun)
+                Last = new LateTick(nowMs, latencyMs, cause, causeMs);
             // All rooms would log these at once.
             if (cause is not (Phases.Collection or Phases.Waiting))
-                Count(Last);
+                Count(Last!);
         }
 
         _paused = paused;
         profile.Clear();
+        return workedMs;
     }
 
     private (string Name, double Ms) FindCause(double latencyMs, double pausedMs)

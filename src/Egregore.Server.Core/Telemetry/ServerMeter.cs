@@ -90,7 +90,7 @@ internal static class ServerMeter
     public static readonly Histogram<double> TickMs = Meter.CreateHistogram<double>(
         "egregore.tick.duration",
         "ms",
-        "Processing time of one world tick"
+        "Processing time of one world tick, with the messages since the one before"
     );
     public static readonly Histogram<double> TickLatencyMs = Meter.CreateHistogram<double>(
         "egregore.tick.latency",

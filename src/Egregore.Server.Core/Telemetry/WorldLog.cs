@@ -79,7 +79,7 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
     [LoggerMessage(
         LogLevel.Information,
         "world {World} has late ticks because of {Cause}, which took {CauseMs:0} ms. "
-            + "The tick ended after {LatencyMs:0} ms, and has {PeriodMs:0} ms"
+            + "That tick ended {LatencyMs:0} ms after it was due; the limit is {PeriodMs:0} ms"
     )]
     public partial void LogLateTicks(string world, string cause, double causeMs, double latencyMs, double periodMs);
 

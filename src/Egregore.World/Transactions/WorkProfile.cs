@@ -13,12 +13,13 @@ internal sealed class WorkProfile
     private readonly Dictionary<object, long> _timestamps = new(ReferenceEqualityComparer.Instance);
     private object _current = Idle;
     private long _since;
+    private long _total;
 
     /// <summary>The host's clock. Without one, nothing takes time.</summary>
     public TimeProvider? Clock { get; set; }
 
     /// <summary>The time of all parts since the last <see cref="Clear"/>, in milliseconds.</summary>
-    public double TotalMs => MsOf(_timestamps.Values.Sum());
+    public double TotalMs => MsOf(_total);
 
     /// <summary>The part that has taken the most time since the last <see cref="Clear"/>.</summary>
     public (string Name, double Ms) FindLongest()
@@ -36,13 +37,21 @@ internal sealed class WorkProfile
         var now = Clock?.GetTimestamp() ?? 0;
         var before = _current;
         if (before != Idle && now > _since)
+        {
             CollectionsMarshal.GetValueRefOrAddDefault(_timestamps, before, out _) += now - _since;
+            _total += now - _since;
+        }
+
         _current = part;
         _since = now;
         return before;
     }
 
-    public void Clear() => _timestamps.Clear();
+    public void Clear()
+    {
+        _timestamps.Clear();
+        _total = 0;
+    }
 
     private static string NameOf(ReducerDefinition reducer) =>
         reducer.Name == EngineNames.Tick ? reducer.Title : $"reducer {reducer.Title}";
