@@ -81,7 +81,7 @@ public static class ProtocolLimits
     /// <summary>The maximum number of players in a rollback room.</summary>
     public const int RollbackPlayersMax = 32;
 
-    /// <summary>The direct links of a client in a rollback room. It gets other players' inputs from the server.</summary>
+    /// <summary>The direct links of a client in a rollback room. The server sends it the other inputs.</summary>
     public const int RollbackLinksMax = 15;
 
     /// <summary>The jitter margin that a client adds to the delay with which it draws a player.</summary>
