@@ -63,7 +63,7 @@ export function RoomPage({ room, tab, filter }: { room: string; tab: string; fil
       </div>
       {load && (
         <p className="small" id="room-load">
-          Players: {formatCount(load.players)} · CPU: {percent(load.cpuPercent)} · Longest tick:{' '}
+          Players: {formatCount(load.players)} · CPU: {percent(load.cpuPercent)} · Longest tick in this second:{' '}
           {formatMs(load.tickMsMax)} · Sent: {perSecond(load.bytesOutPerSecond)} · Errors:{' '}
           {formatCount(details.summary.errors)}
           {details.summary.node && ` · Node: ${details.summary.node}`}

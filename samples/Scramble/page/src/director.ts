@@ -6,7 +6,7 @@ import { reducedMotion, toast } from './dom';
 import { Highlight } from './highlight';
 import { shout, showHeading, showRace, showScores } from './hud';
 import { confetti } from './particles';
-import { ordinal, poseOf, runnersOf, secondsLeft, standingsOf, type Runner } from './race';
+import { NAMED_PEOPLE_MAX, ordinal, poseOf, runnersOf, secondsLeft, standingsOf, type Runner } from './race';
 import { play } from './sound';
 import { camera } from './stage';
 import { ROUNDS } from './themes';
@@ -68,6 +68,8 @@ export class Director {
     else if (race.phase === 'Lobby') showHeading('', 'Warm up!');
     else showHeading(race.phase === 'Running' && watched !== world.me ? `Watching ${world.nameOf(watched.id)}` : '');
     const poses = runners.map((runner) => poseOf(runner, race, world.self));
+    const isCrowded = runners.filter(({ racer }) => !racer.isBot).length > NAMED_PEOPLE_MAX;
+    for (const pose of poses) if (isCrowded && !pose.isOwn) pose.tag = '';
     this.#view.draw(course, poses, world.obstacles);
   }
 

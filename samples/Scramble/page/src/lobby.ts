@@ -1,5 +1,6 @@
 import type { World } from 'egregore';
 import { $, session, toast, write } from './dom';
+import { NAMED_PEOPLE_MAX } from './race';
 
 /** A match starts after this many smooth frames in a row, or after this long at the latest. */
 const [SMOOTH_FRAMES, SMOOTH_FRAME_MS, WAIT_MS_MAX] = [20, 60, 5000];
@@ -21,7 +22,8 @@ export function runLobby(world: World) {
     $('#lobby').hidden = isMatch || !isInLobby(world);
     if (!isInLobby(world)) return;
     const names = world.racers.filter(({ isBot }) => !isBot).map(({ player }) => world.nameOf(player));
-    write('#people', `${names.join(', ')} ${names.length > 1 ? 'are' : 'is'} here. Bots fill a small field.`);
+    const list = `${names.join(', ')} ${names.length > 1 ? 'are' : 'is'} here. Bots join a small race.`;
+    write('#people', names.length < NAMED_PEOPLE_MAX ? list : `${names.length} people are here.`);
     const nowMs = performance.now();
     smoothFrames = world.hasRuntime && nowMs - frameMs < SMOOTH_FRAME_MS ? smoothFrames + 1 : 0;
     frameMs = nowMs;

@@ -13,7 +13,10 @@ export interface Runner {
 
 export const secondsLeft = (race: Game.Race) => race.ticksLeft / TICKS_PER_SECOND;
 
-export const ordinal = (place: number) => `${place}${['st', 'nd', 'rd'][place - 1] ?? 'th'}`;
+export function ordinal(place: number) {
+  const isTeen = place > 10 && place < 20;
+  return `${place}${isTeen ? 'th' : (['st', 'nd', 'rd'][(place % 10) - 1] ?? 'th')}`;
+}
 
 /** The racers who have finished, and then the others by how far they have come. */
 export function runnersOf(source: World | Replay): Runner[] {
@@ -24,6 +27,9 @@ export function runnersOf(source: World | Replay): Runner[] {
     })
     .sort((a, b) => (a.racer.place || 99) - (b.racer.place || 99) || a.player.z - b.player.z);
 }
+
+/** With more people than this, names would hide the racers. */
+export const NAMED_PEOPLE_MAX = 12;
 
 /** By points, in the order that decides the crown. */
 export const standingsOf = (world: World) =>
