@@ -83,7 +83,8 @@ public sealed class SlowDeviceTests(BrowserFixture browser, ITestOutputHelper ou
         await ThrottleAsync(device, 1);
         var recovered = await WatchAsync("recovered");
 
-        Assert.InRange(Math.Max(first[2], second[2]), 0, 2_000);
+        // Without the throttle, the longest frame takes about 70 ms.
+        Assert.InRange(Math.Max(first[2], second[2]), 0, 40 * 75);
         Assert.InRange(recovered[0], 50, 70);
         Assert.InRange(recovered[1], 10, 30);
         Assert.Equal("full 0", await ada.EvaluateAsync<string>("`${world.prediction} ${drops}`"));

@@ -1,7 +1,7 @@
 using Egregore.Protocol;
 using Egregore.Testing;
 
-namespace Egregore.Physics.Tests;
+namespace Egregore.EndToEnd.Tests;
 
 /// <summary>It is too slow for the sample's own tests, which makers copy.</summary>
 public sealed class ScrambleGridTests
