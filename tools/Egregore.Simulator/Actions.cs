@@ -91,6 +91,15 @@ internal static class Actions
             Message(5, turn => turn.Device.AddSeat(turn.Random.Next(1, MatrixGame.SeatsMax)), Features.LocalSeats),
             Message(2, turn => turn.Device.RemoveSeat(turn.Random.Next(1, MatrixGame.SeatsMax)), Features.LocalSeats),
             Message(10, turn => turn.Device.Predict(turn.Random.Pick(Enum.GetValues<PredictionLevel>()))),
+            Message(
+                4,
+                turn => (turn.Device as HonestDevice)?.SlowDown(turn.Random.Pick([0, 0, 60, 200, 1_000])),
+                Features.Rollback
+            ),
+            Message(2, Crowd, Features.LargeRooms) with
+            {
+                IsEssential = true,
+            },
             Message(2, turn => turn.Device.RequestReplay((uint)turn.Random.Next(20)), Features.Replays),
             Message(3, turn => turn.Device.LookAt(turn.Place()), Features.Spectators),
             Message(2, turn => turn.Device.Consent(turn.Flip())),
@@ -226,6 +235,20 @@ internal static class Actions
             var party = new MatchParty(random.Pick(["red-party", "blue-party"]), random.Pick([2, 2, 2, 3]));
             var seats = turn.Stage.Features.Has(Features.LocalSeats) && random.Chance(1, 4) ? 2 : 1;
             device.Search(random, random.Chance(1, 2) ? party : null, seats);
+        }
+    }
+
+    /// <summary>The extras join the device's room. Those that are in move, and a few leave.</summary>
+    private static void Crowd(Turn turn)
+    {
+        foreach (var extra in turn.Stage.Extras)
+        {
+            if (!extra.IsIn)
+                extra.Join(turn.Device.Room, isSpectator: false, turn.Random);
+            else if (turn.Random.Chance(1, 16))
+                extra.Leave(mayReturn: turn.Random.Chance(1, 2));
+            else
+                extra.Move(turn.Random);
         }
     }
 

@@ -59,6 +59,9 @@ internal enum Features : long
 
     /// <summary>Seats pick up what they touch, and spawn rows after their steps.</summary>
     SeatRules = 1L << 32,
+
+    /// <summary>A rollback room has more players than a client has links.</summary>
+    LargeRooms = 1L << 33,
 }
 
 /// <summary>Which features a game can combine.</summary>
@@ -76,7 +79,7 @@ internal static class Matrix
                         Features.Motion => 92,
                         Features.Rooms or Features.Replays or Features.DelayedSpectators => 70,
                         Features.Rollback or Features.ControlledRows or Features.ClickToMove => 30,
-                        Features.Physics or Features.Npcs or Features.TightBudgets => 25,
+                        Features.Physics or Features.Npcs or Features.TightBudgets or Features.LargeRooms => 25,
                         Features.Effects or Features.Accounts or Features.WorldModules => 30,
                         Features.Migrations or Features.Crowds or Features.PublicServer => 20,
                         _ => 50,
@@ -96,6 +99,7 @@ internal static class Matrix
         (Features.Bots, Features.Motion, Features.None),
         (Features.ClickToMove, Features.Motion, Features.ControlledRows | Features.Bots),
         (Features.Replays, Features.Rollback, Features.None),
+        (Features.LargeRooms, Features.Rollback, Features.None),
         (Features.DelayedSpectators, Features.Replays | Features.Spectators, Features.None),
         (Features.Fog, Features.Motion, Features.Rollback),
         (Features.NearbyRows, Features.Motion, Features.None),

@@ -10,6 +10,7 @@ internal sealed class Stage
     public const int DeviceCount = 8;
 
     private const int HonestKeys = 4;
+    private const int ExtraCount = 17;
     private const string HostileAddress = "198.19.0.1";
 
     public Stage(ulong seed, Features features, RunLog log)
@@ -25,10 +26,13 @@ internal sealed class Stage
 
         var honest = Enumerable.Range(0, HonestKeys).Select(i => NewHonest($"{(char)('A' + i)}", NewKey())).ToArray();
         // A second tab lets one player be in two rooms, or take over its own session.
-        HonestDevices = [.. honest, NewHonest("A2", honest[0].Key)];
+        HonestDevice[] actors = [.. honest, NewHonest("A2", honest[0].Key)];
+        var extras = features.Has(Features.LargeRooms) ? ExtraCount : 0;
+        Extras = [.. Enumerable.Range(1, extras).Select(number => NewHonest($"E{number}", NewKey()))];
+        HonestDevices = [.. actors, .. Extras];
         HostileDevices = [.. "XYZ".Select(name => new HostileDevice($"{name}", NewKey(), HostileAddress, context))];
         wiretap.Limits.Attackers.UnionWith(HostileDevices.Select(device => device.Id));
-        Devices = [.. HonestDevices, .. HostileDevices];
+        Devices = [.. actors, .. HostileDevices];
         Newcomer = NewHonest("N", NewKey());
 
         HonestDevice NewHonest(string name, Protocol.EcdsaP256 key) => new(name, key, features, context);
@@ -50,7 +54,11 @@ internal sealed class Stage
 
     public Ledger Ledger { get; }
 
+    /// <summary>Those that steps choose from.</summary>
     public IReadOnlyList<Device> Devices { get; }
+
+    /// <summary>Honest devices that fill a large room, and act only together.</summary>
+    public IReadOnlyList<HonestDevice> Extras { get; }
 
     public IReadOnlyList<HonestDevice> HonestDevices { get; }
 

@@ -77,7 +77,7 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
             return true;
         var world = test.World(device.WorldName);
         var taken = world.Sessions.All.Count(session => session.IsSpectator == isSpectator);
-        return taken >= (isSpectator ? world.Settings.SpectatorsMax : MatrixGame.RoomSeats);
+        return taken >= (isSpectator ? world.Settings.SpectatorsMax : test.NewGame().PlayersMax);
     }
 
     private (string, string)? FindDisagreement(HonestDevice device, TestPlayer player)

@@ -68,21 +68,30 @@ internal sealed class LimitChecker(Machine machine, RunLog log)
     }
 
     /// <summary>The server has answered a call that has run.</summary>
-    public void OnCallRun(HostileDevice caller, CallResult result)
+    /// <remarks>A recovered match holds the calls that it has admitted until its players are back.</remarks>
+    public void OnCallRun(HostileDevice caller, CallResult result, long sentMs)
     {
         var account = $"{caller.Name} in '{caller.Room}'";
-        Charge(caller, "calls of a key", account, 1, Options.CallsPerSecond, 2 * Options.CallsPerSecond);
+        Charge(caller, "calls of a key", account, 1, Options.CallsPerSecond, 2 * Options.CallsPerSecond, sentMs);
         if (result.Text.Contains("step budget", StringComparison.Ordinal))
             Charge(caller, "calls that exceed the step budget", account, 1, OverrunsPerSecond, OverrunBurst);
     }
 
-    private void Charge(Device receiver, string limit, string account, double cost, double perSecond, double burst)
+    private void Charge(
+        Device receiver,
+        string limit,
+        string account,
+        double cost,
+        double perSecond,
+        double burst,
+        long? atMs = null
+    )
     {
         log.Count(limit);
         // An older connection may still deliver what was sent before the start that has refilled the limits.
         var isNewConnection = _welcomedInStart.GetValueOrDefault(receiver) == machine.Starts;
         var key = (machine.Starts, isNewConnection, limit, account);
-        var nowSeconds = machine.World.Clock.NowUs / 1e6;
+        var nowSeconds = (atMs ?? machine.World.NowMs) / 1e3;
         var paidAt = _paidAtSeconds[key] =
             Math.Max(nowSeconds, _paidAtSeconds.GetValueOrDefault(key)) + (cost / perSecond);
         if (paidAt - nowSeconds > (burst / perSecond) + BunchingSeconds)

@@ -13,6 +13,7 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
     public const int LeaderboardTop = 3;
 
     private Dictionary<uint, Ledger.Entry> _calls = [];
+    private int _tickCostMs;
 
     /// <summary>Its newest client; null before its first join.</summary>
     public TestPlayer? Player { get; private set; }
@@ -90,6 +91,13 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
     {
         Tell($"predict {level}");
         Client.Prediction.Fixed = level;
+    }
+
+    /// <summary>From 200 ms, its replica cannot keep up.</summary>
+    public void SlowDown(int tickCostMs)
+    {
+        Tell($"a tick takes {tickCostMs} ms");
+        _tickCostMs = tickCostMs;
     }
 
     public override void RequestReplay(uint seconds)
@@ -178,11 +186,12 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
 
     public bool IsOwn(PeerId player) => SecretChecker.IsSeatOf(Id, player);
 
-    /// <summary>Gets a good line, and stands still. A page of an old release reloads.</summary>
+    /// <summary>Gets a good line and a fast processor, and stands still. A page of an old release reloads.</summary>
     public void Calm()
     {
         HasSettled = true;
         Network = new();
+        _tickCostMs = 0;
         Player?.IsOffline = false;
         if (Player?.ClientCore.ServerRefusal?.Code == RefusalCode.VersionMismatch)
             Join(Room, IsSpectator, new DeterministicRandom(0));
@@ -210,6 +219,8 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
         var calls = _calls = [];
         Leaderboard = null;
         var core = player.ClientCore;
+        if (core.Rollback is not null)
+            Processor.Install(World, player, () => _tickCostMs);
         player.Client.Arriving = (from, message) => Context.Wiretap.Hear(this, from, message);
         core.Cache.Settled += result =>
         {

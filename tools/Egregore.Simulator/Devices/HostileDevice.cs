@@ -23,6 +23,7 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
     // Calls of this session: a request number that is sent again must not run again.
     private readonly Dictionary<uint, (CallRequest Request, Ledger.Entry? Entry)> _calls = [];
     private readonly HashSet<uint> _answered = [];
+    private readonly Dictionary<uint, long> _calledMs = [];
     private readonly Queue<byte[]> _unsent = [];
     private readonly DeterministicRandom _random = new(key.Peer.Low);
     private VirtualConnection? _connection;
@@ -30,6 +31,7 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
     private Hello _hello = new() { Ticket = "" };
     private bool _isWelcome;
     private Welcome _welcome = new();
+    private long _welcomedMs;
     private uint _sequence;
 
     public override bool IsIn => _connection is { IsClosing: false };
@@ -139,6 +141,7 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
     public void SendCall(CallRequest request, Ledger.Entry? entry = null)
     {
         request = request with { Request = ++Request, Tick = request.Tick == 0 ? Tick : request.Tick };
+        _calledMs[Request] = World.NowMs;
         if (_isWelcome)
             _calls[Request] = (request, entry);
         Send(Kind.Call, request.ToArray());
@@ -264,6 +267,7 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
         }
 
         _welcome = welcome;
+        _welcomedMs = World.NowMs;
         _isWelcome = true;
         RepeatCalls();
         while (_unsent.TryDequeue(out var message))
@@ -272,8 +276,10 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
 
     private void OnResult(CallResult result)
     {
+        // A call from before the welcome is sent after it.
+        var sentMs = Math.Max(_welcomedMs, _calledMs.GetValueOrDefault(result.Request, World.NowMs));
         if (result.Code is RefusalCode.None or RefusalCode.Internal && _answered.Add(result.Request))
-            Context.Wiretap.Limits.OnCallRun(this, result);
+            Context.Wiretap.Limits.OnCallRun(this, result, sentMs);
         // It repeats refused calls too, which may then run.
         if (result.Code == RefusalCode.None && _calls.GetValueOrDefault(result.Request).Entry is { } entry)
             Context.Ledger.Settle(entry, result.Code, result.Text);

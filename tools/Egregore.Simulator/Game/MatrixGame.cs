@@ -14,7 +14,6 @@ internal sealed partial class MatrixGame : Game
     public const int Border = 256;
 
     public const int SeatsMax = 3;
-    public const int RoomSeats = 5;
     public const int DelaySeconds = 2;
     public const int Sight = 40;
     public const int Size = 700;
@@ -29,7 +28,7 @@ internal sealed partial class MatrixGame : Game
 
     public override int Version => Has(Features.Migrations) ? 1 : Release;
 
-    public override int PlayersMax => RoomSeats;
+    public override int PlayersMax => Has(Features.LargeRooms) ? 20 : 5;
 
     public override int SightRange => Sight;
 
