@@ -18,8 +18,6 @@ internal sealed class Course
     private const double RowSpacing = 0.6;
     private const double DropHeight = 1.5;
 
-    public static readonly Level Level = Levels.Courses;
-
     private static readonly Course[] All = [.. Enumerable.Range(0, Count).Select(round => new Course(round))];
 
     private readonly Floor[] _fixedFloors;
@@ -27,9 +25,9 @@ internal sealed class Course
     private Course(int round)
     {
         CentreX = round * Spacing;
-        var checkpoints = Level.Areas.Where(area => area.Name.StartsWith("Check", StringComparison.Ordinal));
+        var checkpoints = Levels.Courses.Areas.Where(area => area.Name.StartsWith("Check", StringComparison.Ordinal));
         Checkpoints = [.. checkpoints.Where(area => Contains(area.Min)).OrderByDescending(area => area.Min.Z)];
-        var floors = Level.Solids.Where(solid => solid.Layer == Floor.Layer && Contains(solid.At));
+        var floors = Levels.Courses.Solids.Where(solid => solid.Layer == Floor.Layer && Contains(solid.At));
         _fixedFloors = [.. floors.Select(solid => new Floor(solid))];
     }
 
@@ -38,7 +36,7 @@ internal sealed class Course
     /// <summary>The first is the start, and the last is the finish.</summary>
     public ImmutableArray<Area> Checkpoints { get; }
 
-    public IEnumerable<LevelObject> Bodies => Level.Bodies.Where(model => Contains(model.At));
+    public IEnumerable<LevelObject> Bodies => Levels.Courses.Bodies.Where(model => Contains(model.At));
 
     public static Course Of(int round) => All[round];
 

@@ -18,12 +18,12 @@ public partial class Scramble : Game
     public override IReadOnlyList<Module> Modules => [new PhysicsModule()];
 
     protected override Netcode Netcode => IsReplicated ? Netcode.Replicated : Netcode.Rollback;
-    protected override IReadOnlyList<Area> Areas => Course.Level.Areas;
+    protected override IReadOnlyList<Area> Areas => Levels.Courses.Areas;
 
     protected override IMotion Motion =>
         new Character
         {
-            Level = Course.Level,
+            Level = Levels.Courses,
             Speed = 7,
             JumpHeight = 1.6,
             Radius = 0.5,

@@ -11,7 +11,7 @@ namespace Egregore.Browser;
 /// </remarks>
 internal sealed class Rehearsal
 {
-    private const int SliceMs = 30;
+    private const int SliceMs = 15;
     private const int FrameMs = 50;
 
     private readonly List<Action> _stages;

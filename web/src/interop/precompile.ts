@@ -1,6 +1,7 @@
 // Chromium compiles each function of a module at its first call, on the caller's thread. For the physics kernel's step,
 // that takes half a second. Threads share a module's code, so a worker calls the large functions first.
 import { concat, toUtf8 } from './bytes';
+import { askWorker } from './worker';
 
 const HEADER_BYTES = 8;
 const Section = { Export: 7, Code: 10 };
@@ -25,16 +26,7 @@ onmessage = ({ data }) => {
 export async function precompile(download: Promise<Response>): Promise<WebAssembly.Module> {
   const kernel = new Uint8Array(await (await download).arrayBuffer());
   const module = await WebAssembly.compile(exportLargeFunctions(kernel));
-  const address = URL.createObjectURL(new Blob([WORKER], { type: 'text/javascript' }));
-  let worker: Worker | undefined;
-  await new Promise((resolve) => {
-    worker = new Worker(address, { name: 'compile' });
-    worker.onmessage = worker.onerror = resolve;
-    worker.postMessage(module);
-    setTimeout(resolve, WORKER_MS_MAX);
-  }).catch(() => {});
-  worker?.terminate();
-  URL.revokeObjectURL(address);
+  await askWorker(WORKER, module, WORKER_MS_MAX).catch(() => {});
   return module;
 }
 

@@ -2,6 +2,7 @@ import { messageOf } from '../interop/errors';
 import { fromCdn } from './cdn';
 import { dev } from './dev';
 import type { TabExports } from './frame';
+import { compileNative } from './native';
 import type { Page } from './page';
 import { afterFrame } from './rehearsal';
 
@@ -25,12 +26,21 @@ interface Resources {
   lazyAssembly?: { virtualPath: string }[];
 }
 
+interface ModuleConfig {
+  onAbort(reason: unknown): void;
+  onDownloadResourceProgress(files: number): void;
+  preRun: ((module: Emscripten) => void)[];
+}
+
+interface Emscripten {
+  addRunDependency(name: string): void;
+  removeRunDependency(name: string): void;
+}
+
 interface DotnetBuilder {
   withConfig(config: object): DotnetBuilder;
   withOnConfigLoaded(change: (config: { resources: Resources }) => void): DotnetBuilder;
-  withModuleConfig(
-    config: { onAbort(reason: unknown): void } | { onDownloadResourceProgress(files: number): void },
-  ): DotnetBuilder;
+  withModuleConfig(config: Partial<ModuleConfig>): DotnetBuilder;
   withResourceLoader(load: (type: string, name: string, url: string) => Promise<Response> | undefined): DotnetBuilder;
   create(): Promise<DotnetRuntime>;
 }
@@ -59,13 +69,16 @@ export async function bootTab({ game, folder, loader, options }: Page, imports: 
     // The loader's own total grows with each download that it starts.
     let steps = Infinity;
     const builder = dotnet
-      .withResourceLoader((_type, _name, url) => fromCdn(game, url))
+      .withResourceLoader((type, _name, url) =>
+        type === 'dotnetwasm' ? compileNative(fromCdn(game, url) ?? fetch(url)) : fromCdn(game, url),
+      )
       .withOnConfigLoaded(({ resources }) => {
         forgetFailures(resources);
         addGame(resources, game.files, game.onDemand);
         steps = resources.assembly.length + (resources.coreAssembly?.length ?? 0) + RUNTIME_STEPS;
       })
       .withConfig({ maxParallelDownloads: DOWNLOADS_MAX })
+      .withModuleConfig({ preRun: [pauseForFrame] })
       .withModuleConfig({ onDownloadResourceProgress: (files) => runtime || options.onProgress?.(files / steps) });
     runtime = await create(builder, folder);
     await afterFrame();
@@ -85,6 +98,12 @@ export async function bootTab({ game, folder, loader, options }: Page, imports: 
     folder,
     load: (assembly) => runtime.INTERNAL.loadLazyAssembly(assembly),
   };
+}
+
+/** Creating the module's instance and starting Mono each take a long task. */
+function pauseForFrame(module: Emscripten): void {
+  module.addRunDependency('frame');
+  void afterFrame().then(() => module.removeRunDependency('frame'));
 }
 
 /** With the loader's `force-cache`, a proxy's error page would answer for a file even after a reload. */
