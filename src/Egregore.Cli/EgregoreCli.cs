@@ -85,6 +85,7 @@ public static class EgregoreCli
             new BrowserCommand(),
             new CheckCommand(),
             new TrimRuntimeCommand(),
+            new PrepareAotCommand(),
             new StripClientCommand(),
             new ExportCommand(),
             new DoctorCommand(),

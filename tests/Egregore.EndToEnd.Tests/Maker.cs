@@ -80,6 +80,13 @@ internal sealed class Maker : IDisposable
     {
         Copy(new DirectoryInfo(await HomeWithTemplates.Value), Path.Combine(_folder, "home"));
         await RunAsync("new", template, "-n", Name);
+        // The suite needs no workload. CompiledSample publishes the templates as they are.
+        var project = Path.Combine(Game, $"{Name}.csproj");
+        var settings = await File.ReadAllTextAsync(project);
+        await File.WriteAllTextAsync(
+            project,
+            settings.Replace("<EgregoreAot>true</EgregoreAot>", "", StringComparison.Ordinal)
+        );
     }
 
     public async Task AddPackagesAsync(params string[] packages)
@@ -124,7 +131,7 @@ internal sealed class Maker : IDisposable
         using (var publish = Start(["publish", "-o", folder, .. options]))
         {
             await publish.EndsAsync();
-            // Only the engine recommends the workload, and only for rollback. A machine that has it uses tab-auto.
+            // Only the engine recommends the workload, and only for rollback.
             var gains = File.Exists(Path.Combine(Game, "obj/Release/net10.0/tab/game/rollback"));
             var advice = publish
                 .Output.Split('\n')

@@ -229,5 +229,6 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
         );
         Assert.NotEqual(0, await publish.ExitAsync());
         Assert.Contains("Run `dotnet workload install wasm-tools`", publish.Output, StringComparison.Ordinal);
+        Assert.Contains("<EgregoreAot>false</EgregoreAot> in MyGame.csproj", publish.Output, StringComparison.Ordinal);
     }
 }

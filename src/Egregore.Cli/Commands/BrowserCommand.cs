@@ -40,6 +40,10 @@ internal sealed class BrowserCommand : Command
             // Such a game gains from being compiled ahead of time.
             if (worlds.Any(world => world.IsRollback))
                 File.WriteAllBytes(Path.Combine(folder, "rollback"), []);
+            // Compiled, a module that play does not need would be part of every player's download.
+            var atStart = BrowserAssembly.Collect(game.GetType().Assembly, other => !RuntimeNeed.IsOnDemand(other));
+            foreach (var file in files.Except(atStart))
+                File.WriteAllBytes(Path.Combine(folder, $"{file.AssemblyName}.interpreted"), []);
         });
         return ExitCodes.Success;
     }
