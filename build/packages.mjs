@@ -60,7 +60,7 @@ export function newGame(name = '', ...options) {
 }
 
 /** Publishes Football from the packages, as a maker would. Returns its folder that needs no server. */
-export function publishFootball(version = VERSION) {
+export function publishFootball(version = VERSION, { isCompiled }) {
   const [sample, folder] = [inClone('samples/Football'), inClone('artifacts/football')];
   if (isStale(join(FEED, `Egregore.Hosts.${version}.nupkg`), ['src', 'modules', 'packages', 'web']))
     buildPackages(version, { hasTool: true });
@@ -71,7 +71,8 @@ export function publishFootball(version = VERSION) {
   const project = join(folder, 'Football.csproj');
   writeFileSync(project, read(project).replaceAll(VERSION, version));
   usePackages(folder);
-  dotnet(['publish', '-o', 'published', '-p:EgregoreServer=none', '-p:EgregoreAot=false', ...RELEASE], { cwd: folder });
+  const settings = ['-p:EgregoreServer=none', `-p:EgregoreAot=${isCompiled}`, ...RELEASE];
+  dotnet(['publish', '-o', 'published', ...settings], { cwd: folder });
   return join(folder, 'published/static');
 }
 

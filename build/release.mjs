@@ -15,9 +15,10 @@ export function release(...args) {
     notesOf(read(inClone('CHANGELOG.md')), version, url ? `${url}/blob/${commit}` : 'site') ??
     fail(`CHANGELOG.md has no notes for ${version}: add them under the heading "## ${version}"`);
   remove(inClone('artifacts/release'));
-  buildPackages(version, { hasTool: true, isRelease: args.length > 0 });
+  const isRelease = args.length > 0;
+  buildPackages(version, { hasTool: true, isRelease });
   cpSync(FEED, inClone(PACKAGES), { recursive: true });
-  buildSite(version);
+  buildSite(isRelease ? version : undefined);
   cpSync(inClone('artifacts/docs'), inClone('artifacts/release/site'), { recursive: true });
   // The notes come last, and so mark a complete release.
   writeFileSync(inClone(NOTES), notes);

@@ -24,6 +24,8 @@ jobs:
         with: { dotnet-version: 10.0.x }
       - uses: actions/setup-node@v4
         with: { node-version: 20 }
+      # The site's game is compiled ahead of time.
+      - run: dotnet workload install wasm-tools
       - run: node build/make.mjs release "${TAG#v}"
         env:
           TAG: ${{ github.ref_type == 'tag' && github.ref_name || 'v0.1.0-trial' }}
