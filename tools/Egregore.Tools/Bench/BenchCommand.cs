@@ -34,7 +34,7 @@ internal sealed class BenchCommand : Command
         Description =
             "Measure only one part. play: football, skirmish, scramble, rts, chromium or resimulate; cluster: "
             + "accounts, commits or worlds; world: rpg, thin, rts, mesh or rows; hosts: match, bill or download; "
-            + "lines: football, outcome, skirmish or scramble; phone: football, skirmish or scramble; "
+            + "lines: football, outcome, skirmish or scramble; phone: football, skirmish, scramble or race; "
             + "frames: swarm, samples, amoeba or sight; load: football, rpg, crowd, amoeba, transfers or colyseus",
     };
     private readonly Option<int?> _load = new("--load")
@@ -47,16 +47,11 @@ internal sealed class BenchCommand : Command
     };
     private readonly Option<string?> _before = new("--before")
     {
-        Description = "phone: compare with this copy of another version's artifacts/published",
+        Description = "phone: compare with the published samples in this folder, instead of interpreted ones",
     };
-    private readonly Option<bool> _unpublished = new("--unpublished")
+    private readonly Option<string?> _from = new("--from")
     {
-        Description = "phone: play the clone's build of the samples, with untrimmed .NET",
-    };
-    private readonly Option<int> _throttle = new("--throttle")
-    {
-        Description = "phone: how many times slower its processor is",
-        DefaultValueFactory = _ => 4,
+        Description = "phone: measure the published samples in this folder, instead of publishing them",
     };
     private readonly Option<string?> _folds = new("--folds")
     {
@@ -76,8 +71,7 @@ internal sealed class BenchCommand : Command
         Add(_ratings);
         Add(_folds);
         Add(_before);
-        Add(_unpublished);
-        Add(_throttle);
+        Add(_from);
         SetAction(RunAsync);
     }
 
@@ -98,8 +92,7 @@ internal sealed class BenchCommand : Command
                 RatingsFile = result.GetValue(_ratings),
                 FoldsDirectory = result.GetValue(_folds),
                 BeforeDirectory = result.GetValue(_before),
-                IsUnpublished = result.GetValue(_unpublished),
-                Throttle = Math.Clamp(result.GetValue(_throttle), 1, 100),
+                FromDirectory = result.GetValue(_from),
             };
             if (result.GetValue(_check))
             {

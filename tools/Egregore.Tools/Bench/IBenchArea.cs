@@ -50,11 +50,8 @@ public sealed record BenchContext(string PeersDirectory, Action<string> Log)
     /// <summary>The folder with the samples as another version has published them; null: none.</summary>
     public string? BeforeDirectory { get; init; }
 
-    /// <summary>Whether a phone plays the clone's build of the samples.</summary>
-    public bool IsUnpublished { get; init; }
-
-    /// <summary>How many times slower a phone's processor is.</summary>
-    public int Throttle { get; init; } = 4;
+    /// <summary>The folder with the published samples to measure; null to publish them from the packages.</summary>
+    public string? FromDirectory { get; init; }
 
     /// <summary>A ratings file in the format of MovieLens' <c>u.data</c>, or null.</summary>
     public string? RatingsFile { get; init; }

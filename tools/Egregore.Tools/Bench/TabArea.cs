@@ -67,7 +67,9 @@ public sealed class TabArea : IBenchArea
             yield break;
         await foreach (var measure in MeasureArenaAsync(context, cancellation).ConfigureAwait(false))
             yield return measure;
-        var published = await PublishedSamples.PublishAsync(["CoinRush"], context, cancellation).ConfigureAwait(false);
+        var published = await PublishedSamples
+            .PublishAsync(["CoinRush"], BrowserCode.Interpreted, context, cancellation)
+            .ConfigureAwait(false);
         var game = Path.Combine(published, "CoinRush");
         await foreach (var measure in MeasureAsync(game, context, cancellation).ConfigureAwait(false))
             yield return measure;
@@ -75,7 +77,9 @@ public sealed class TabArea : IBenchArea
 
     private static async Task<Measure[]> MeasureBlazorAsync(BenchContext context, CancellationToken cancellation)
     {
-        var published = await PublishedSamples.PublishAsync(["Doodle"], context, cancellation).ConfigureAwait(false);
+        var published = await PublishedSamples
+            .PublishAsync(["Doodle"], BrowserCode.Interpreted, context, cancellation)
+            .ConfigureAwait(false);
         ChildProcess Start(string[] arguments) => StartPublished(Path.Combine(published, "Doodle"), arguments);
 
         await using var server = await ServedGame.StartAsync(Start, [], cancellation).ConfigureAwait(false);

@@ -1,48 +1,5 @@
 // The functions that phone.mjs runs in its pages.
 
-/** In a page without other scripts: adds up all callbacks from one frame to the next, in `frameTimes`. */
-export function timeEngine() {
-  /** The engine continues some callbacks in a chain of promises. */
-  const MICROTASKS = 4;
-  let [spentMs, begunMs, frameMs] = [0, null, 0];
-  window.frameTimes = [];
-  async function stop() {
-    for (let i = 0; i < MICROTASKS; i++) await null;
-    spentMs += performance.now() - begunMs;
-    begunMs = null;
-  }
-  const timed = (callback) =>
-    function (...args) {
-      if (begunMs === null) {
-        begunMs = performance.now();
-        void stop();
-      }
-      return callback.apply(this, args);
-    };
-
-  const request = requestAnimationFrame;
-  window.requestAnimationFrame = (callback) =>
-    request((nowMs) => {
-      if (nowMs > frameMs) {
-        frameTimes.push(spentMs);
-        [spentMs, frameMs] = [0, nowMs];
-      }
-      timed(callback)(nowMs);
-    });
-  for (const name of ['setTimeout', 'setInterval']) {
-    const schedule = window[name];
-    window[name] = (callback, ...rest) => schedule(timed(callback), ...rest);
-  }
-  for (const { prototype } of [WebSocket, RTCDataChannel, MessagePort, Worker]) {
-    const { set } = Object.getOwnPropertyDescriptor(prototype, 'onmessage');
-    Object.defineProperty(prototype, 'onmessage', {
-      set(listener) {
-        set.call(this, listener && timed(listener));
-      },
-    });
-  }
-}
-
 /** Plays with the bots, and defines `measure`. It resolves when the room is full, and the match runs. */
 export async function play({ sample, players }) {
   const [DECIDE_MS, AXIS_MAX, MOVING_UNITS] = [250, 127, 1];
@@ -51,7 +8,7 @@ export async function play({ sample, players }) {
   linkWithStrangers(true);
   const world = await join({ name: 'Phone', room: 'bots-0' });
   await world.loadRuntime();
-  world.setPrediction?.('full');
+  world.setPrediction('full');
 
   // Other keys four times a second, with a kick, a shot or a jump in every third turn.
   world.move(() => {
@@ -71,11 +28,11 @@ export async function play({ sample, players }) {
   const distance = (a, b) => Math.hypot(a.x - b.x, a.y - b.y, a.z - b.z);
   window.measure = async (ms) => {
     const [begunMs, starts] = [performance.now(), new Map(people().map((player) => [player.id, placeOf(player)]))];
-    frameTimes.length = 0;
+    let frames = 0;
+    world.onFrame(() => frames++);
     await sleep(ms);
-    await new Promise(requestAnimationFrame);
     return {
-      frames: frameTimes,
+      frames,
       elapsedMs: performance.now() - begunMs,
       links: people().filter(({ way }) => way === 'direct').length,
       moving: people().filter((player) => distance(placeOf(player), starts.get(player.id) ?? {}) > MOVING_UNITS).length,
@@ -92,11 +49,6 @@ export function watchVisit() {
     for (const name of Object.keys(prototype))
       if (/^((fill|stroke|clear)(Rect|Text)?|draw(Image|Arrays|Elements).*)$/.test(name)) prototype[name] = () => {};
 
-  let freezeMs = 0;
-  new PerformanceObserver((tasks) => {
-    for (const { duration } of tasks.getEntries()) freezeMs = Math.max(freezeMs, duration);
-  }).observe({ type: 'longtask' });
-
   // Once the page has begun to join, another `join` resolves with the same world.
   const { send } = WebSocket.prototype;
   WebSocket.prototype.send = function (message) {
@@ -111,6 +63,7 @@ export function watchVisit() {
     const world = await (await import('/egregore.js')).join();
     const when = (isDone) =>
       new Promise((resolve) => world.onFrame(() => isDone() && resolve(performance.now() / 1000)));
+    void when(() => true).then(() => performance.mark('first frame'));
     const predicts = when(() => world.hasRuntime);
     let before;
     const playableS = await when(() => {
@@ -121,8 +74,7 @@ export function watchVisit() {
       return step > STEP_UNITS_MIN && step < STEP_UNITS_MAX;
     });
     clearInterval(held);
-    console.log(JSON.stringify({ playableS }));
     const predictsS = await predicts;
-    setTimeout(() => console.log(JSON.stringify({ playableS, predictsS, freezeMs })), AFTER_RUNTIME_MS);
+    setTimeout(() => console.log(JSON.stringify({ playableS, predictsS })), AFTER_RUNTIME_MS);
   }
 }

@@ -1,21 +1,25 @@
-// The phone of Phones/PhoneRun.cs. After a line of input, it plays in the bots' room and prints `PhoneFrames`. After
-// another, it visits the sample's page with an empty cache, and prints `PhoneVisits`.
+// The page of Phones/PhoneMatch.cs. After a line of input, it plays in the bots' room and prints `PhonePlay`. After
+// another, it visits the sample's page with an empty cache, and prints each `PhoneVisit`.
 //
-//   node phone.mjs '{"url", "sample", "players", "seconds", "visits", "throttle"}'
+//   node phone.mjs '{"url", "sample", "players", "seconds", "visits", "symbols"}'
 //
-// With EGREGORE_PROFILES=FOLDER, it writes CPU profiles of the frames and of the first visit there.
-import { readFileSync, writeFileSync } from 'node:fs';
+// With EGREGORE_PROFILES=FOLDER, it writes a CPU profile of the match and a trace of each visit there.
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { launch } from './browser.mjs';
-import { play, timeEngine, watchVisit } from './phone-page.mjs';
+import { play, watchVisit } from './phone-page.mjs';
+import { interpretedShare, longestTaskMs, nameFunctions } from './phone-profile.mjs';
 
-/** The interpreter compiles its hot loops in this time. It runs unthrottled, to get there sooner. */
-const WARM_UP_MS = 6_000;
-const SETTLE_MS = 1_000;
+/** The interpreter compiles its hot loops in this time, and Chromium optimizes the hot WebAssembly. */
+const WARM_UP_MS = 10_000;
+const PROFILE_MS = 5_000;
+const SAMPLE_US = 200;
 const WAIT_MS_MAX = 120_000;
 
-const { url, sample, players, seconds, visits, throttle } = JSON.parse(process.argv[2]);
+const { url, sample, players, seconds, visits, symbols } = JSON.parse(process.argv[2]);
+const profiles = process.env.EGREGORE_PROFILES;
+const code = existsSync(symbols) ? 'compiled' : 'interpreted';
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 
 async function open() {
@@ -27,66 +31,79 @@ async function open() {
   const cdp = await page.context().newCDPSession(page);
   // Any document of the server starts the tab's process.
   await page.goto(`${url}/health`);
-  return { page, cdp, slowDown: () => cdp.send('Emulation.setCPUThrottlingRate', { rate: throttle }) };
+  return { page, cdp };
 }
 
-async function profiled(cdp, name, action) {
-  const folder = process.env.EGREGORE_PROFILES;
-  if (!folder) return action();
+/** The main thread's CPU time so far. It does not grow while the thread waits for a core. */
+async function cpuTime(cdp) {
+  const { metrics } = await cdp.send('Performance.getMetrics');
+  const ms = (name) => 1000 * metrics.find((metric) => metric.name === name).value;
+  return { scriptsMs: ms('ScriptDuration'), tasksMs: ms('TaskDuration') };
+}
+
+/** The profiler takes time of its own, so it runs after the measurement. */
+async function profile(cdp) {
   await cdp.send('Profiler.enable');
+  await cdp.send('Profiler.setSamplingInterval', { interval: SAMPLE_US });
   await cdp.send('Profiler.start');
-  const result = await action();
-  writeFileSync(`${folder}/${sample}-${name}.cpuprofile`, JSON.stringify((await cdp.send('Profiler.stop')).profile));
-  return result;
+  await setTimeout(PROFILE_MS);
+  const recorded = (await cdp.send('Profiler.stop')).profile;
+  nameFunctions(recorded, readFileSync(symbols, 'utf8'));
+  if (profiles) writeFileSync(`${profiles}/${sample}.cpuprofile`, JSON.stringify(recorded));
+  return recorded;
 }
 
-/** How long the main threads of all tabs have waited for a core. That time inflates the figures. */
-async function queuedMs() {
-  const { processInfo } = await (await browser.newBrowserCDPSession()).send('SystemInfo.getProcessInfo');
-  return processInfo
-    .filter(({ type }) => type === 'renderer')
-    .reduce((sum, { id }) => sum + readFileSync(`/proc/${id}/schedstat`, 'utf8').split(' ')[1] / 1e6, 0);
-}
-
-async function measureFrames() {
-  const { page, cdp, slowDown } = await open();
-  await page.evaluate(timeEngine);
-  await page.evaluate(play, { sample, players });
+async function measurePlay() {
+  const { page, cdp } = await open();
+  await cdp.send('Performance.enable', { timeDomain: 'threadTicks' });
+  const late = setTimeout(WAIT_MS_MAX).then(() => 'late');
+  if (await Promise.race([page.evaluate(play, { sample, players }), late]))
+    throw new Error(`the match of ${players} players has not begun`);
   await setTimeout(WARM_UP_MS);
-  await slowDown();
-  await setTimeout(SETTLE_MS);
-  const queuedBeforeMs = await queuedMs();
-  const { frames, elapsedMs, links, moving, status, pingMs } = await profiled(cdp, 'frames', () =>
-    page.evaluate((ms) => measure(ms), 1000 * seconds),
-  );
-  const share = (ms) => `${Math.round((100 * ms) / elapsedMs)} %`;
-  const queued = share((await queuedMs()) - queuedBeforeMs);
+  console.log('playing');
+  const before = await cpuTime(cdp);
+  const { frames, elapsedMs, links, moving, status, pingMs } = await page.evaluate((ms) => measure(ms), 1000 * seconds);
+  const after = await cpuTime(cdp);
+  const eachSecond = (amount) => (1000 * amount) / elapsedMs;
+  const share = code === 'compiled' ? interpretedShare(await profile(cdp)) : null;
   await page.close();
-  const sumMs = frames.reduce((sum, ms) => sum + ms);
   return {
-    meanMs: sumMs / frames.length,
-    p99Ms: frames.sort((a, b) => a - b)[Math.ceil(0.99 * frames.length) - 1],
-    fps: (1000 * frames.length) / elapsedMs,
+    cpuMs: eachSecond(after.scriptsMs - before.scriptsMs),
+    interpretedShare: share,
     note:
-      `${frames.length} frames, throttled ${throttle} times, busy ${share(sumMs)}, waiting for a core ${queued}; ` +
+      `${Math.round(eachSecond(after.tasksMs - before.tasksMs))} ms in all tasks, ` +
+      `${Math.round(eachSecond(frames))} frames a second; ` +
       `${players} players, ${moving} moving, ${links} linked; ping ${Math.round(pingMs)} ms` +
-      (status === 'live' ? '' : '; THE PHONE LOST ITS CONNECTION'),
+      (status === 'live' ? '' : '; THE PAGE LOST ITS CONNECTION'),
   };
 }
 
-/** Only the first visit waits for .NET. A room of its own spares the player the wait for a respawn or a countdown. */
+/** A room of its own spares the player the wait for a respawn or a countdown. */
 async function visit(number) {
-  const { page, cdp, slowDown } = await open();
+  const { page } = await open();
   await page.addInitScript(watchVisit);
-  await slowDown();
-  const load = async (name) => {
-    const reported = page.waitForEvent('console', (message) => message.text().includes(`"${name}"`));
-    await page.goto(`${url}/?room=visit-${number}&name=Phone`, { waitUntil: 'commit' });
-    return JSON.parse((await reported).text());
-  };
-  const result = await (number === 0 ? profiled(cdp, 'visit', () => load('freezeMs')) : load('playableS'));
+  const countBytes = watchDownloads(page);
+  const categories = ['disabled-by-default-devtools.timeline', 'blink.user_timing'];
+  if (profiles) categories.push('devtools.timeline', 'disabled-by-default-v8.cpu_profiler');
+  await browser.startTracing(page, { categories });
+  const reported = page.waitForEvent('console', (message) => message.text().includes('"predictsS"'));
+  await page.goto(`${url}/?room=visit-${number}&name=Phone`, { waitUntil: 'commit' });
+  const times = JSON.parse((await reported).text());
+  const trace = await browser.stopTracing();
+  const downloadBytes = await countBytes();
   await page.close();
-  return result;
+  if (profiles) writeFileSync(`${profiles}/${sample}-${code}-visit-${number}.json`, trace);
+  return { ...times, freezeMs: longestTaskMs(JSON.parse(trace).traceEvents), downloadBytes };
+}
+
+/** Returns a function that adds up their bytes. */
+function watchDownloads(page) {
+  const sizes = [];
+  page.on('requestfinished', (request) => {
+    if (!/^blob:|physics\.wasm/.test(request.url())) sizes.push(request.sizes());
+  });
+  return async () =>
+    (await Promise.all(sizes)).reduce((sum, size) => sum + size.responseHeadersSize + size.responseBodySize, 0);
 }
 
 console.log('waiting');
@@ -97,10 +114,10 @@ const browser = await launch(
   '--disable-gpu-compositing',
   '--disable-accelerated-2d-canvas',
 );
-console.log(JSON.stringify(await measureFrames()));
+console.log(JSON.stringify(await measurePlay()));
 await lines.next();
 const results = [];
 while (results.length < visits) results.push(await visit(results.length));
 await browser.close();
-console.log(JSON.stringify({ ...results[0], playableS: results.map(({ playableS }) => playableS) }));
+console.log(JSON.stringify(results));
 process.exit(0);

@@ -141,7 +141,9 @@ public sealed class HostsArea : IBenchArea
         const string Download = "hosts.download_kb";
         try
         {
-            var folder = await PublishedSamples.PublishAsync(["Football"], context, cancellation).ConfigureAwait(false);
+            var folder = await PublishedSamples
+                .PublishAsync(["Football"], BrowserCode.Interpreted, context, cancellation)
+                .ConfigureAwait(false);
             var size = Kilobytes(Path.Combine(folder, "Football/wwwroot/_egregore/host"));
             return [.. measures, Measure.Alone(Download, "kB", size, "the server, for the host and its successor")];
         }

@@ -35,7 +35,7 @@ internal sealed record Setup(PlayPart Part)
 
     public bool HasSticks { get; init; }
 
-    internal int Players => Part is PlayPart.Football or PlayPart.Skirmish or PlayPart.Scramble ? 8 : 2;
+    public int Players { get; init; } = Part is PlayPart.Football or PlayPart.Skirmish or PlayPart.Scramble ? 8 : 2;
 
     internal bool IsCentral => SnapshotHz is not null;
 

@@ -5,9 +5,9 @@ using Egregore.Tools.Bench.Net;
 
 namespace Egregore.Tools.Bench.Phones;
 
-/// <summary><see cref="TestLines.Good"/> on a <see cref="LossyLink"/> between a server, rivals and a phone.</summary>
+/// <summary><see cref="TestLines"/> on a <see cref="LossyLink"/> between a server, rivals and a phone.</summary>
 /// <remarks>The rivals share an address, so each of their ports gets a line of its own.</remarks>
-internal sealed class GoodLines
+internal sealed class PhoneLines(TestLines lines)
 {
     public const string PhoneAddress = "203.0.113.3";
     public const int PhoneMegabits = 9;
@@ -22,7 +22,7 @@ internal sealed class GoodLines
     private const int DestinationPortAt = 22;
 
     private readonly Random _random = new(1);
-    private readonly VirtualLine _phone = new(TestLines.Good, seed: 1);
+    private readonly VirtualLine _phone = new(lines, seed: 1);
     private readonly Dictionary<int, VirtualLine> _byTcpPort = [];
     private readonly Dictionary<int, VirtualLine> _byUdpPort = [];
     private readonly Dictionary<(VirtualLine?, VirtualLine?), long> _latestUs = [];
@@ -50,10 +50,10 @@ internal sealed class GoodLines
     {
         if (process is Server or Phone)
             return process == Phone ? _phone : null;
-        var lines = packet[ProtocolAt] == (int)ProtocolType.Tcp ? _byTcpPort : _byUdpPort;
+        var byPort = packet[ProtocolAt] == (int)ProtocolType.Tcp ? _byTcpPort : _byUdpPort;
         var port = BinaryPrimitives.ReadUInt16BigEndian(packet[portAt..]);
-        if (!lines.TryGetValue(port, out var line))
-            lines[port] = line = new(TestLines.Good, seed: (ulong)lines.Count + 2);
+        if (!byPort.TryGetValue(port, out var line))
+            byPort[port] = line = new(lines, seed: (ulong)byPort.Count + 2);
         return line;
     }
 }
