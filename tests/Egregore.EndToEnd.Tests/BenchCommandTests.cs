@@ -123,11 +123,15 @@ public sealed class BenchCommandTests
 
     [Fact]
     [Trait("Suite", "Soak")]
-    public async Task The_area_phone_times_frames_and_a_visit()
+    public async Task The_area_phone_measures_a_match_and_a_visit()
     {
-        var lines = await RunQuicklyAsync("phone", "--part", "football", "--unpublished");
+        // That takes longer than a quick run may.
+        await CompiledSample.PublishAsync("Football");
+        var lines = await RunQuicklyAsync("phone", "--part", "football");
 
-        Assert.InRange(lines["phone.football_frame_ms"].Value!.Value, 0.1, double.MaxValue);
+        var cpu = lines["phone.football_cpu_ms"];
+        Assert.InRange(cpu.Value!.Value, 1, cpu.PeerValue!.Value);
+        Assert.InRange(lines["phone.football_interpreted"].Value!.Value, 0, 5);
         // A visit takes at least six round trips.
         Assert.InRange(lines["phone.playable_s"].Value!.Value, 0.1, lines["phone.football_predicts_s"].Value!.Value);
     }

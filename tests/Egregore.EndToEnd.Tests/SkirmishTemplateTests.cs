@@ -26,6 +26,18 @@ public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixtur
         await PaintAsync(maker);
     }
 
+    /// <summary>The content module stays interpreted, so calls go from one kind of code to the other.</summary>
+    [Fact]
+    public async Task They_do_the_same_in_the_compiled_game()
+    {
+        var compiled = await CompiledSample.PublishAsync("Skirmish");
+        using var maker = new Maker();
+        using var server = await compiled.ServeAsync(maker);
+
+        await FightAsync(maker);
+        await PaintAsync(maker);
+    }
+
     private async Task PaintAsync(Maker maker)
     {
         var studio = maker.Address + "/studio?room=studio";
