@@ -79,7 +79,7 @@ internal sealed class InputSender(
     }
 
     /// <summary>Handles the server's report of which inputs it has, and how early one of them arrived.</summary>
-    public void OnReport(long snapshotTick, SnapshotHeader header)
+    public void OnReport(long snapshotTick, in SnapshotHeader header)
     {
         (_ackedTick, var timed) = (snapshotTick + header.InputTicks, snapshotTick + header.TimedTicks);
         _doneTick = Math.Max(_doneTick, _ackedTick);
