@@ -72,7 +72,9 @@ export function publishFootball(version = VERSION, { isCompiled }) {
   writeFileSync(project, read(project).replaceAll(VERSION, version));
   usePackages(folder);
   const settings = ['-p:EgregoreServer=none', `-p:EgregoreAot=${isCompiled}`, ...RELEASE];
-  dotnet(['publish', '-o', 'published', ...settings], { cwd: folder });
+  // On other systems, the machine's own SDK needs the workload.
+  const program = isCompiled && process.platform === 'linux' ? inClone('build/wasm-sdk') : 'dotnet';
+  dotnet(['publish', '-o', 'published', ...settings], { cwd: folder, program });
   return join(folder, 'published/static');
 }
 

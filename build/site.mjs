@@ -6,7 +6,7 @@ import { dotnet, inClone, npm, remove, say } from './system.mjs';
 
 /**
  * The documentation site, in artifacts/docs. It is always built anew, and a dead link fails it. With a version, its
- * game is compiled ahead of time, which needs the workload wasm-tools. Without one, it is a rehearsal or a preview.
+ * game is compiled ahead of time. Without one, it is a rehearsal or a preview.
  */
 export function buildSite(version) {
   installNpm('build/site');

@@ -17,15 +17,13 @@ jobs:
   # One set of packages serves all systems: it has the native libraries of each.
   build:
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 40
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-dotnet@v4
         with: { dotnet-version: 10.0.x }
       - uses: actions/setup-node@v4
         with: { node-version: 20 }
-      # The site's game is compiled ahead of time.
-      - run: dotnet workload install wasm-tools
       - run: node build/make.mjs release "${TAG#v}"
         env:
           TAG: ${{ github.ref_type == 'tag' && github.ref_name || 'v0.1.0-trial' }}
