@@ -29,6 +29,9 @@ internal sealed record SwarmOptions(
 {
     /// <summary>The room that all bots join, if <see cref="Rooms"/> is 0; empty for the main world.</summary>
     public string Room { get; init; } = "";
+
+    /// <summary>How much each bot predicts.</summary>
+    public PredictionLevel Prediction { get; init; }
 }
 
 /// <summary>The metrics of all bots in the last second.</summary>
@@ -102,6 +105,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
         {
             var room = rooms[i % rooms.Length] ??= await OpenRoomAsync(i, seed, CacheBytesMax / rooms.Length, cancel);
             var bot = CreateBot(room, i, random.NextUInt64());
+            bot.ClientCore.Budget.Fixed = _options.Prediction;
             _bots.Add(bot);
             joining.Add(bot.Host.ConnectAsync(NowMs, cancel));
             if (joining.Count == JoinAtOnce || i == _options.Count - 1)

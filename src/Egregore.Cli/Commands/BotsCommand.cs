@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Egregore.Cli.Bots;
+using Egregore.Protocol;
 using Egregore.Server;
 using Egregore.WebRtc;
 
@@ -53,13 +54,31 @@ internal sealed class BotsCommand : Command
     {
         Description = "The class that controls the bots [default: the Bot class, the Bot method, or random inputs]",
     };
+    private readonly Option<PredictionLevel> _prediction = new("--prediction")
+    {
+        Description = "How much each bot predicts. Below full, it does not simulate a rollback room",
+        DefaultValueFactory = _ => PredictionLevel.Full,
+    };
     private readonly Option<bool> _json = new("--json") { Description = "Print metrics as one JSON line each second" };
 
     public BotsCommand()
         : base("bots", "Connect the game's bots to a server, for load tests")
     {
         Add(_url);
-        Option[] options = [_count, _seconds, _walkOnly, _side, _seed, _relayed, _game, _rooms, _kind, _json];
+        Option[] options =
+        [
+            _count,
+            _seconds,
+            _walkOnly,
+            _side,
+            _seed,
+            _relayed,
+            _game,
+            _rooms,
+            _kind,
+            _prediction,
+            _json,
+        ];
         foreach (var option in options)
             Add(option);
         SetAction(RunAsync);
@@ -103,6 +122,9 @@ internal sealed class BotsCommand : Command
                     result.GetValue(_kind),
                     Modify?.Invoke(result)
                 )
+                {
+                    Prediction = result.GetValue(_prediction),
+                }
             );
             await swarm.RunAsync(metrics => Report(metrics, json), limit.Token);
         }
