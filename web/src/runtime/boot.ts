@@ -70,7 +70,7 @@ export async function bootTab({ game, folder, loader, options }: Page, imports: 
     let steps = Infinity;
     const builder = dotnet
       .withResourceLoader((type, _name, url) =>
-        type === 'dotnetwasm' ? compileNative(fromCdn(game, url) ?? fetch(url)) : fromCdn(game, url),
+        type === 'dotnetwasm' ? compileNative(url, fromCdn(game, url)) : fromCdn(game, url),
       )
       .withOnConfigLoaded(({ resources }) => {
         forgetFailures(resources);

@@ -1,16 +1,18 @@
 // dotnet.native.wasm has up to 20 MB. The thread that compiles a download also copies and hashes it in one task, which
 // would freeze the game. A blob's bytes stay outside the page, so a worker does that.
+import { send } from '../interop/http';
 import { askWorker } from '../interop/worker';
 
-const WORKER_MS_MAX = 30_000;
+const DOWNLOAD_MS_MAX = 300_000;
+const WORKER_MS_MAX = 10_000;
 const HEADERS = { 'content-type': 'application/wasm' };
 
 const WORKER = `onmessage = ({ data }) =>
   data.arrayBuffer().then(WebAssembly.compile).then(postMessage).catch(() => postMessage(null));`;
 
 /** For .NET's loader. If the worker fails, the loader compiles the module itself, and reports what is wrong. */
-export async function compileNative(download: Promise<Response>): Promise<Response> {
-  const response = await download;
+export async function compileNative(address: string, fromCdn: Promise<Response> | undefined): Promise<Response> {
+  const response = await (fromCdn ?? send(address, { timeoutMs: DOWNLOAD_MS_MAX }));
   if (!response.ok) return response;
   const file = await response.blob();
   const module = await askWorker(WORKER, file, WORKER_MS_MAX).catch(() => null);
