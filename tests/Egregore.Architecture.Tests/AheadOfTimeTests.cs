@@ -57,6 +57,20 @@ public sealed class AheadOfTimeTests : IDisposable
     }
 
     [Fact]
+    public void Code_that_needs_a_missing_assembly_is_left_out()
+    {
+        var folder = Directory.CreateTempSubdirectory("egregore-aot-");
+        File.Copy(_module.FileName, Path.Combine(folder.FullName, _module.Name));
+        using var program = new TrimmedProgram(folder.FullName);
+        var module = Assert.Single(program.ReadOwnModules());
+
+        var found = HiddenInstances.Find([(TypeDefinition)module.LookupToken(typeof(Program).MetadataToken)]);
+
+        folder.Delete(recursive: true);
+        Assert.DoesNotContain(found, method => method.Definition.Name == nameof(IBox.Open));
+    }
+
+    [Fact]
     public void Only_optional_structs_become_required()
     {
         Assert.True(OptionalStructs.MakeRequired(_module));

@@ -31,15 +31,28 @@ internal sealed class HiddenInstances
         var search = new HiddenInstances();
         foreach (var type in types.Where(type => !type.HasGenericParameters))
         {
-            search.Construct(type);
+            UnlessMissing(search.Construct, type);
             var plain = type.Methods.Where(method => method is { HasBody: true, HasGenericParameters: false });
             foreach (var method in plain)
                 search._unread.Enqueue(new(method, type, []));
         }
 
         while (search._reached.Count < ReachedMax && search._unread.TryDequeue(out var method))
-            search.Read(method);
+            UnlessMissing(search.Read, method);
         return search._hidden.Values;
+    }
+
+    /// <summary>A library may refer to an assembly that is not published. Such code never runs in a browser.</summary>
+    private static void UnlessMissing<T>(Action<T> step, T subject)
+    {
+        try
+        {
+            step(subject);
+        }
+        catch (AssemblyResolutionException)
+        {
+            // The search goes on with the other code.
+        }
     }
 
     private void Read(MethodInstance caller)

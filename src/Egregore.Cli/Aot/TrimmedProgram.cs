@@ -19,11 +19,10 @@ internal sealed class TrimmedProgram(string folder) : IAssemblyResolver
 
     public void Save(ModuleDefinition module) => module.Write(PathOf(module.Assembly.Name.Name));
 
-    /// <summary>Null for what only code on the server refers to.</summary>
-    public AssemblyDefinition? Resolve(AssemblyNameReference name) =>
-        File.Exists(PathOf(name.Name)) ? Read(name.Name) : null;
+    public AssemblyDefinition Resolve(AssemblyNameReference name) =>
+        File.Exists(PathOf(name.Name)) ? Read(name.Name) : throw new AssemblyResolutionException(name);
 
-    public AssemblyDefinition? Resolve(AssemblyNameReference name, ReaderParameters parameters) => Resolve(name);
+    public AssemblyDefinition Resolve(AssemblyNameReference name, ReaderParameters parameters) => Resolve(name);
 
     public void Dispose()
     {
