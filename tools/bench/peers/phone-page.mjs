@@ -2,7 +2,7 @@
 
 /** Plays with the bots, and defines `measure`. It resolves when the room is full, and the match runs. */
 export async function play({ sample, players }) {
-  const [DECIDE_MS, AXIS_MAX, MOVING_UNITS] = [250, 127, 1];
+  const [DECIDE_MS, LOOK_MS, AXIS_MAX, MOVING_UNITS] = [250, 1_000, 127, 0.2];
   const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
   const { join, linkWithStrangers } = await import('/egregore.js');
   linkWithStrangers(true);
@@ -27,15 +27,21 @@ export async function play({ sample, players }) {
   const placeOf = (player) => ({ z: 0, ...(world.discs?.find((disc) => disc.player === player.id)?.at ?? player) });
   const distance = (a, b) => Math.hypot(a.x - b.x, a.y - b.y, a.z - b.z);
   window.measure = async (ms) => {
-    const [begunMs, starts] = [performance.now(), new Map(people().map((player) => [player.id, placeOf(player)]))];
+    const [begunMs, looks] = [performance.now(), []];
     let frames = 0;
     world.onFrame(() => frames++);
-    await sleep(ms);
+    while (performance.now() - begunMs < ms) {
+      const before = new Map(people().map((player) => [player.id, placeOf(player)]));
+      await sleep(LOOK_MS);
+      const hasMoved = (player) => distance(placeOf(player), before.get(player.id) ?? {}) > MOVING_UNITS;
+      const links = people().filter(({ way }) => way === 'direct').length;
+      looks.push({ present: people().length, moving: people().filter(hasMoved).length, links });
+    }
+    const mean = (name) => Math.round(looks.reduce((sum, look) => sum + look[name], 0) / looks.length);
     return {
       frames,
       elapsedMs: performance.now() - begunMs,
-      links: people().filter(({ way }) => way === 'direct').length,
-      moving: people().filter((player) => distance(placeOf(player), starts.get(player.id) ?? {}) > MOVING_UNITS).length,
+      crowd: `on average ${mean('present')} people, ${mean('moving')} moving, ${mean('links')} linked`,
       status: world.status,
       pingMs: world.latencyMs,
     };

@@ -60,9 +60,8 @@ async function measurePlay() {
   if (await Promise.race([page.evaluate(play, { sample, players }), late]))
     throw new Error(`the match of ${players} players has not begun`);
   await setTimeout(WARM_UP_MS);
-  console.log('playing');
   const before = await cpuTime(cdp);
-  const { frames, elapsedMs, links, moving, status, pingMs } = await page.evaluate((ms) => measure(ms), 1000 * seconds);
+  const { frames, elapsedMs, crowd, status, pingMs } = await page.evaluate((ms) => measure(ms), 1000 * seconds);
   const after = await cpuTime(cdp);
   const eachSecond = (amount) => (1000 * amount) / elapsedMs;
   const share = code === 'compiled' ? interpretedShare(await profile(cdp)) : null;
@@ -73,7 +72,7 @@ async function measurePlay() {
     note:
       `${Math.round(eachSecond(after.tasksMs - before.tasksMs))} ms in all tasks, ` +
       `${Math.round(eachSecond(frames))} frames a second; ` +
-      `${players} players, ${moving} moving, ${links} linked; ping ${Math.round(pingMs)} ms` +
+      `${crowd}; ping ${Math.round(pingMs)} ms` +
       (status === 'live' ? '' : '; THE PAGE LOST ITS CONNECTION'),
   };
 }

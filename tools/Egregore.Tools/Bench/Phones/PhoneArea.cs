@@ -72,6 +72,8 @@ public sealed class PhoneArea : IBenchArea
             yield break;
         foreach (var measure in await RaceAsync(ours, context, cancellation).ConfigureAwait(false))
             yield return measure;
+        foreach (var measure in CountRaceBytes(context, cancellation))
+            yield return measure;
 
         Task<string> PublishAsync(BrowserCode code) =>
             PublishedSamples.PublishAsync(samples, code, context, cancellation);
@@ -101,25 +103,34 @@ public sealed class PhoneArea : IBenchArea
     private static async Task<Measure[]> RaceAsync(string folder, BenchContext context, CancellationToken cancellation)
     {
         var game = new Scramble();
-        var match = new PhoneMatch(game, game.PlayersMax, TestLines.Rough, context.Scaled(RaceSeconds));
+        var match = new PhoneMatch(game, game.PlayersMax, TestLines.Rough, context.Scaled(RaceSeconds))
+        {
+            // One core cannot simulate the race 31 times in real time.
+            BotOptions = ["--prediction", "own"],
+        };
         var run = await match.PlayAsync(folder, context, cancellation).ConfigureAwait(false);
-
-        // A published sample has one netcode, so the comparison runs on the virtual clock.
-        var setup = new Setup(PlayPart.Scramble) { Players = game.PlayersMax };
-        var ours = TrafficOf(setup);
-        var central = TrafficOf(setup with { SnapshotHz = Setup.EveryTick });
-        const string Central = "replication at every tick";
-        var egress = $"IP bytes to each player, on the virtual clock; {run.Egress:0} in the page's race";
-        var upload = $"IP bytes from each player, {ours.ToPeers:0} of them to peers, on the virtual clock";
         return
         [
             Measure.Alone("phone.race_desyncs", "warnings", run.Desyncs, $"of the server, in {match.Seconds} s"),
             Measure.Alone("phone.race_cpu_ms", "ms/s", run.Play.CpuMs, run.Play.Note),
-            Measure.LessIsBetter("phone.race_egress", "bytes/s", ours.Egress, Central, central.Egress, egress),
+        ];
+    }
+
+    /// <summary>On the virtual clock, all clients simulate the race, and a desync throws.</summary>
+    private static Measure[] CountRaceBytes(BenchContext context, CancellationToken cancellation)
+    {
+        const string Central = "replication at every tick";
+        const string Egress = "IP bytes to each player, on the virtual clock";
+        var setup = new Setup(PlayPart.Scramble) { Players = new Scramble().PlayersMax };
+        var (ours, central) = (Play(setup), Play(setup with { SnapshotHz = Setup.EveryTick }));
+        var upload = $"IP bytes from each player, {ours.ToPeers:0} of them to peers, on the virtual clock";
+        return
+        [
+            Measure.LessIsBetter("phone.race_egress", "bytes/s", ours.Egress, Central, central.Egress, Egress),
             Measure.LessIsBetter("phone.race_upload", "bytes/s", ours.Upload, Central, central.Upload, upload),
         ];
 
-        LinesResult TrafficOf(Setup one) => new LinesMatch(one, context.Scaled(TrafficSeconds)).Play(cancellation);
+        LinesResult Play(Setup one) => new LinesMatch(one, context.Scaled(TrafficSeconds)).Play(cancellation);
     }
 
     private static Measure Worst(

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using Egregore.Testing;
 using Egregore.Tools.Bench.Net;
@@ -19,6 +18,9 @@ internal sealed record PhoneMatch(Game Game, int Players, TestLines Lines, int S
     /// <summary>How often the sample's own page is opened afterwards, with an empty cache.</summary>
     public int Visits { get; init; }
 
+    /// <summary>Further options of <c>egregore bots</c>.</summary>
+    public string[] BotOptions { get; init; } = [];
+
     /// <summary>The server and the rivals are the same program, so they may be of any version of the engine.</summary>
     /// <param name="published">The folder with the published samples.</param>
     /// <param name="context">The settings.</param>
@@ -32,7 +34,16 @@ internal sealed record PhoneMatch(Game Game, int Players, TestLines Lines, int S
             throw new BenchException($"{library} does not exist: see \"Phones\" in docs/internals/bench.md.");
         context.Log($"Playing {folder} ...");
         string[] program = ["env", "-C", folder, "dotnet", "egregore.dll"];
-        string[] bots = ["bots", LossyLink.Url, "--game", library, "--rooms=1", $"--count={Players - 1}"];
+        string[] bots =
+        [
+            "bots",
+            LossyLink.Url,
+            "--game",
+            library,
+            "--rooms=1",
+            $"--count={Players - 1}",
+            .. BotOptions,
+        ];
         var symbols = Path.Combine(folder, PublishedSamples.Symbols);
         var settings = new
         {
@@ -82,16 +93,13 @@ internal sealed record PhoneMatch(Game Game, int Players, TestLines Lines, int S
             context.Log(await rivals.ReadAsync("", WaitTimeout, cancellation).ConfigureAwait(false));
 
             await phone.WriteAsync("").ConfigureAwait(false);
-            await phone.ReadAsync("playing", WaitTimeout, cancellation).ConfigureAwait(false);
-            var (sentBytes, clock) = (link.Sent.Bytes, Stopwatch.StartNew());
             var play = await ReadAsync<PhonePlay>(phone, "{", cancellation).ConfigureAwait(false);
-            var egress = (link.Sent.Bytes - sentBytes) / clock.Elapsed.TotalSeconds / Players;
 
             await rivals.WriteAsync("").ConfigureAwait(false);
             await phone.WriteAsync("").ConfigureAwait(false);
             var visits = await ReadAsync<PhoneVisit[]>(phone, "[", cancellation).ConfigureAwait(false);
             var desyncs = File.ReadLines(log).Count(line => line.Contains(DesyncWarning, StringComparison.Ordinal));
-            return new(play, visits, egress, desyncs);
+            return new(play, visits, desyncs);
         }
         finally
         {
@@ -108,9 +116,8 @@ internal sealed record PhoneMatch(Game Game, int Players, TestLines Lines, int S
 
 /// <param name="Play">The page in the full room.</param>
 /// <param name="Visits">The sample's own page, afterwards.</param>
-/// <param name="Egress">The server's IP bytes for each player and second.</param>
 /// <param name="Desyncs">The server's warnings that a client's state has differed. It does not log each.</param>
-internal sealed record PhoneRun(PhonePlay Play, PhoneVisit[] Visits, double Egress, int Desyncs);
+internal sealed record PhoneRun(PhonePlay Play, PhoneVisit[] Visits, int Desyncs);
 
 /// <param name="CpuMs">The main thread's CPU time in scripts, for one second.</param>
 /// <param name="InterpretedShare">Of the time in .NET, from 0 to 1; null without the names of its functions.</param>
