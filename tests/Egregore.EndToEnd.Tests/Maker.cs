@@ -81,7 +81,7 @@ internal sealed class Maker : IDisposable
         Copy(new DirectoryInfo(await HomeWithTemplates.Value), Path.Combine(_folder, "home"));
         await RunAsync("new", template, "-n", Name);
         // The suite needs no workload. CompiledSample publishes the templates as they are.
-        var project = Path.Combine(Game, $"{Name}.csproj");
+        var project = Directory.GetFiles(Game, "*.csproj").Single();
         var settings = await File.ReadAllTextAsync(project);
         await File.WriteAllTextAsync(
             project,

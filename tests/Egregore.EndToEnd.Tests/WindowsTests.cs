@@ -32,8 +32,7 @@ public sealed class WindowsTests(BrowserFixture browser) : IClassFixture<Browser
     public async Task A_published_Football_serves_Chromium_over_UDP_links_native_clients_and_survives_a_kill()
     {
         using var maker = new Maker();
-        await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
-        await maker.RunAsync("new", "egregore-football", "-n", "MyGame");
+        await maker.NewFromTemplateAsync("egregore-football");
         await maker.RunAsync(["publish", "MyGame", "-o", "server", .. ForWindows]);
         Assert.NotEmpty(Directory.GetFiles($"{maker.Folder}/server/dotnet", "LICENSE.*", SearchOption.AllDirectories));
         await PublishPlayerAsync(maker);
