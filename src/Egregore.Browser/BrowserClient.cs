@@ -71,6 +71,7 @@ internal sealed class BrowserClient
             _records.Add(RecordType.Settled, new PredictionHead { Number = number, IsConfirmed = isConfirmed }, "");
         Core.Rollback?.Replica.Differed = difference => _records.AddText(RecordType.GameError, $"{difference}");
         Core.Rollback?.Warned = warning => _records.Add(RecordType.Warning, (int)warning, 0);
+        Core.Budget.Limited += problem => _records.AddText(RecordType.PredictionProblem, problem);
         Core.ReplayReceived += file => file.CopyTo(_records.Add(RecordType.Replay, 0, file.Length));
         _rowFeed = new RowFeed(Core.Cache, tables, _records);
     }

@@ -272,6 +272,15 @@ public sealed class ClientCore
         Network?.Signalling.Sweep();
     }
 
+    /// <summary>
+    /// The platform cannot run one of the game's kernels, so the client predicts only what needs none. Call it before
+    /// <see cref="ServerOpened"/>.
+    /// </summary>
+    /// <param name="path">A key of <see cref="WorldDefinition.ClientKernels"/>.</param>
+    /// <param name="reason">A sentence for the developer.</param>
+    public void KernelUnavailable(string path, string reason) =>
+        Budget.Restrict(World.ClientKernels[path].LevelWithout, $"it cannot run {path}. {reason}");
+
     /// <summary>The socket to the server is open. Sends the hello, with the ticket.</summary>
     public void ServerOpened(string ticket, long nowMs)
     {

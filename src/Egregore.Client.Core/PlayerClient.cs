@@ -136,6 +136,23 @@ public abstract class PlayerClient
         return ClientCore;
     }
 
+    /// <summary>Loads the game's kernels outside of a browser. Call it before the client connects.</summary>
+    protected void LoadKernels()
+    {
+        foreach (var (path, kernel) in Definition.ClientKernels)
+        {
+            try
+            {
+                kernel.LoadNatively();
+            }
+            // Each runtime has its own exceptions for a missing assembly or library, and for code that it may not run.
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                ClientCore.KernelUnavailable(path, e.Message);
+            }
+        }
+    }
+
     /// <summary>Runs one frame. The platform delivers received messages before it.</summary>
     protected void RunFrame(long nowMs, double motionMs)
     {

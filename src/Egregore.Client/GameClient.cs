@@ -71,8 +71,6 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         }
         else
         {
-            foreach (var load in Definition.ClientKernels.Values)
-                load();
             var rtc = isDirect ? OpenRtc(http!.BaseAddress!) : null;
             var links = rtc is null ? null : new DirectLinks(rtc, RtcCertificate.Generate(), OnLinkProblem);
             links?.HidesAddress = options.HideAddress;
@@ -94,6 +92,9 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         ClientCore.ChatReceived += (speaker, text) => Said?.Invoke(speaker, text);
         Timeline.Played += (value, isCancelled) => _events.Enqueue((value, isCancelled));
         ClientCore.Rollback?.Replica.Differed = Console.Error.WriteLine;
+        Prediction.Limited += Console.Error.WriteLine;
+        if (!OperatingSystem.IsBrowser())
+            LoadKernels();
         var period = TimeSpan.FromSeconds(IdleCheckSeconds);
         _idleTimer = time.CreateTimer(_ => CheckIdle(), null, period, period);
     }

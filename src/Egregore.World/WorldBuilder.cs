@@ -18,7 +18,7 @@ public sealed class WorldBuilder
     private readonly List<(string Name, string Kind, string Owner)> _names = [];
     private readonly List<ReducerDefinition> _stepRules = [];
     private readonly List<SeatRule> _seatRules = [];
-    private readonly Dictionary<string, Action> _clientKernels = [];
+    private readonly Dictionary<string, ClientKernel> _clientKernels = [];
     private string[] _removedTables = [];
     private IMotionRules? _motion;
 
@@ -239,8 +239,12 @@ public sealed class WorldBuilder
 
     /// <summary>Makes clients load a kernel before the game starts; see <c>ResidentKernels</c>.</summary>
     /// <param name="path">The path from which browsers download it.</param>
-    /// <param name="loadNatively">Loads it in a native client. If it throws, the client does not join.</param>
-    public void LoadInClients(string path, Action loadNatively) => _clientKernels[path] = loadNatively;
+    /// <param name="kernel">Of several for one path, the one that leaves the least prediction counts.</param>
+    public void LoadInClients(string path, ClientKernel kernel)
+    {
+        if (!_clientKernels.TryGetValue(path, out var earlier) || kernel.LevelWithout > earlier.LevelWithout)
+            _clientKernels[path] = kernel;
+    }
 
     /// <summary>Whether a reducer with this name has been registered.</summary>
     public bool HasReducer(string name) => _reducers.Exists(reducer => reducer.Name == name);

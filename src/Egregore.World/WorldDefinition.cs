@@ -167,7 +167,8 @@ public sealed class WorldDefinition
     internal ReducerDefinition[] StepRules { get; init; } = [];
 
     /// <summary>The arguments of <see cref="WorldBuilder.LoadInClients"/>.</summary>
-    public IReadOnlyDictionary<string, Action> ClientKernels { get; internal init; } = new Dictionary<string, Action>();
+    public IReadOnlyDictionary<string, ClientKernel> ClientKernels { get; internal init; } =
+        new Dictionary<string, ClientKernel>();
 
     internal ImmutableArray<TableDefinition> AllTables { get; }
 

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore.Protocol;
 using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
@@ -318,6 +319,102 @@ public sealed partial class PredictionLevelTests
 
         device.Recover();
     }
+
+    [Fact]
+    public void A_client_that_keeps_desyncing_steps_down_for_good_and_plays_on()
+    {
+        var world = new TestWorld(() => new Parade { IsRollback = true }, 1, new() { Lines = TestLines.Rough });
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        var (connection, match) = (ada.Client.Connection, world.World(null).Parts.Motion.Rollback!);
+        List<string> problems = [];
+        ada.Prediction.Limited += problems.Add;
+        Miscompute(ada, () => true);
+
+        world.AdvanceUntil(() => ada.Prediction.Level == PredictionLevel.Own, secondsMax: 12);
+        var keyframes = match.Keyframes;
+        Charge(seconds: 120, busyShare: 0);
+        ada.Prediction.Fixed = PredictionLevel.Full;
+        ada.Move(new TopDownInput(127, 0));
+        ada.Call(Parade.Calls.Clap());
+        world.Advance(seconds: 3);
+        ada.Stop();
+        world.Advance(seconds: 3);
+
+        Assert.Equal((PredictionLevel.Own, keyframes), (ada.Prediction.Level, match.Keyframes));
+        Assert.Equal([ada.Prediction.Problem!], problems);
+        Assert.Contains("differed from the server's 5 times", problems[0], StringComparison.Ordinal);
+        Assert.Contains(world.Log, line => line.Contains("differed from the server's", StringComparison.Ordinal));
+        Assert.Same(connection, ada.Client.Connection);
+        Assert.Equal(1, bob.Sees<Parade.Cheer>(ada.Id)!.Count);
+        Assert.Equal(ada.Position.X, bob.Draws(ada)!.Value.X, tolerance: 0.01);
+        Assert.Equal((PredictionLevel.Full, null), (bob.Prediction.Level, bob.Prediction.Problem));
+
+        // The budget still works below the limit.
+        ada.Prediction.Fixed = null;
+        Charge(seconds: 4, busyShare: 1);
+        Assert.Equal(PredictionLevel.None, ada.Prediction.Level);
+        Charge(seconds: 120, busyShare: 0);
+        Assert.Equal((PredictionLevel.Own, keyframes), (ada.Prediction.Level, match.Keyframes));
+
+        void Charge(int seconds, double busyShare)
+        {
+            for (var quarter = 0; quarter < 4 * seconds; quarter++)
+            {
+                ada.Prediction.Charge(frames: 5, passedMs: 250, busyShare * 250);
+                world.Advance(seconds: 0.25);
+            }
+        }
+    }
+
+    [Fact]
+    public void Rare_desyncs_are_only_repaired()
+    {
+        var world = NewWorld(() => new Parade { IsRollback = true });
+        var ada = world.Join("Ada");
+        var (replica, desyncs) = (ada.ClientCore.Rollback!.Replica, 0);
+        replica.Compared += isEqual => desyncs += isEqual ? 0 : 1;
+        Miscompute(ada, () => replica.Tick % (20 * 30) == 0);
+
+        world.AdvanceUntil(() => desyncs == 8, secondsMax: 200);
+
+        Assert.Equal(PredictionLevel.Full, ada.Prediction.Limit);
+    }
+
+    [Fact]
+    public void In_a_replicated_world_corrections_keep_a_miscomputing_client_in_place_without_a_penalty()
+    {
+        var world = NewWorld(() => new Parade());
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        var seat = ada.ClientCore.Cache.Predictor.Seats[0];
+        seat.Stepped += _ => Spoil(seat.Now);
+
+        for (var second = 0; second < 60; second++)
+        {
+            ada.Move(new TopDownInput(0, (sbyte)(second % 2 == 0 ? 127 : -127)));
+            world.Advance(seconds: 1);
+            Assert.Equal(world.PositionOf(ada.Id)!.Value.X, ada.Position.X, tolerance: 0.1);
+        }
+
+        Assert.InRange(ada.Corrections, 100, 600);
+        Assert.Equal(PredictionLevel.Full, ada.Prediction.Level);
+        Assert.Contains(world.Log, line => line.Contains("corrected all the time", StringComparison.Ordinal));
+        Assert.Null(world.Server!.Services.Reputation.FindPenalty(ada.Id, world.NowMs));
+        Assert.Equal(0, bob.ClientCore.Stats.Votes + bob.ClientCore.FindNeighbour(ada.Id)!.Contradictions);
+    }
+
+    private static void Miscompute(TestPlayer player, Func<bool> isWrong)
+    {
+        var replica = player.ClientCore.Rollback!.Replica;
+        replica.Differed = null;
+        replica.Stepped += (_, state, _) =>
+        {
+            if (isWrong())
+                Spoil(state);
+        };
+    }
+
+    /// <summary>Moves a body by the least amount, as a step with another rounding would.</summary>
+    private static void Spoil(byte[] state) => MemoryMarshal.AsRef<int>(state.AsSpan())++;
 
     private static TestWorld NewWorld(Func<Game> game) => new(game, 1, new() { Network = new() { LatencyMs = 60 } });
 

@@ -96,6 +96,8 @@ internal static class Actions
                 turn => (turn.Device as HonestDevice)?.SlowDown(turn.Random.Pick([0, 0, 60, 200, 1_000])),
                 Features.Rollback
             ),
+            Message(3, turn => (turn.Device as HonestDevice)?.Miscompute(), Features.Motion),
+            Message(4, turn => (turn.Device as HonestDevice)?.RemoveKernels(), Features.Rollback | Features.Physics),
             Message(2, Crowd, Features.LargeRooms) with
             {
                 IsEssential = true,

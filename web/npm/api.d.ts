@@ -455,6 +455,8 @@ export interface Members {
   loadRuntime(): Promise<void>;
   /** How much the page predicts. A device that cannot keep up predicts less, and returns when it can. */
   readonly prediction: PredictionLevel;
+  /** Why `prediction` stays below `full`, however fast the device is: repeated desyncs. Otherwise null. */
+  readonly predictionProblem: string | null;
   /**
    * Fixes `prediction` for this tab, or leaves it to the engine again (`auto`, the default). It takes effect within a
    * few seconds, once .NET runs. Throws `bad-arguments` for another value.

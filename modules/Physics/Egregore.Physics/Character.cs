@@ -2,6 +2,7 @@ using System.Numerics;
 using System.Runtime.InteropServices;
 using Egregore.Internal;
 using Egregore.Physics.Internal;
+using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore.Physics;
@@ -169,7 +170,8 @@ public sealed class Character : Motion<CharacterState, CharacterInput>, ICollidi
                     .FirstOrDefault(static text => text is not null);
         if (problem is not null)
             throw new InvalidOperationException($"Character: {problem}.");
-        Rapier.LoadInClients(world);
+        // Even a client's own character walks by the kernel.
+        Rapier.LoadInClients(world, levelWithout: PredictionLevel.None);
 
         static string? Check(string name, double value, double min, double max) =>
             value >= min && value <= max

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using Egregore.Modules;
 using Egregore.Physics.Internal;
+using Egregore.Protocol;
 using Egregore.World;
 
 namespace Egregore.Physics;
@@ -42,8 +43,8 @@ internal sealed class Rapier
     private int _triangles;
 
     /// <summary>Declares that the game's clients run the kernel.</summary>
-    public static void LoadInClients(WorldBuilder world) =>
-        world.LoadInClients(Path, static () => OpenNative().Dispose());
+    public static void LoadInClients(WorldBuilder world, PredictionLevel levelWithout) =>
+        world.LoadInClients(Path, new(Load, levelWithout));
 
     /// <summary>Returns an instance that has the meshes of some bodies, and writes their numbers into these.</summary>
     public static Rapier With(Scene scene, List<(int Body, CollisionMesh Mesh)> meshes)
@@ -90,17 +91,22 @@ internal sealed class Rapier
     {
         if (OperatingSystem.IsBrowser())
             return ResidentKernels.OpenInBrowser!(Path) ?? throw Missing();
-        var instance = OpenNative();
+        var instance = OpenNative() ?? throw Missing();
         return Type.GetType(InstanceType)!.GetMethod("Call")!.CreateDelegate<ResidentKernel>(instance);
     }
 
-    private static IDisposable OpenNative()
+    private static void Load()
+    {
+        using var instance = OpenNative()
+            ?? throw new NotSupportedException("The program has no Egregore.Sandbox.dll.");
+    }
+
+    private static IDisposable? OpenNative()
     {
         // This lets the trimmer drop the sandbox from a hosting browser's program.
         if (OperatingSystem.IsBrowser())
-            throw Missing();
-        return Type.GetType(ResidentsType)?.GetMethod("Open")!.CreateDelegate<Func<string, IDisposable>>()(Name)
-            ?? throw Missing();
+            return null;
+        return Type.GetType(ResidentsType)?.GetMethod("Open")!.CreateDelegate<Func<string, IDisposable>>()(Name);
     }
 
     private static NotSupportedException Missing() =>

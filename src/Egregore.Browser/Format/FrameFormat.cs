@@ -73,6 +73,9 @@ internal enum RecordType : byte
 
     /// <summary>An <see cref="EventTimeHead"/>. Without it, the next event is played at once.</summary>
     EventTime,
+
+    /// <summary>The reason why the client predicts less for good.</summary>
+    PredictionProblem,
 }
 
 [StructLayout(LayoutKind.Sequential, Pack = 1)]

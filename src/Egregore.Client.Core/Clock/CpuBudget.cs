@@ -6,7 +6,8 @@ namespace Egregore.Client;
 /// <remarks>
 /// A client that cannot keep up draws few frames, and shows the room ever later. So it steps down within about a
 /// second. It cannot know the cost of a higher level without trying, and backs off after each failed attempt, as an
-/// adaptive video player does. See docs/guides/slow-devices.md.
+/// adaptive video player does. A device that computes a level wrongly, or not at all, never tries it again: see
+/// <see cref="Limit"/> and docs/guides/slow-devices.md.
 /// </remarks>
 public sealed class CpuBudget
 {
@@ -42,7 +43,13 @@ public sealed class CpuBudget
     private double _forgivenMs;
     private (double PassedMs, double BusyMs, double BudgetMs) _window;
 
-    /// <summary>A level to keep, however slow the device is. Default null: the level follows the device.</summary>
+    /// <summary>Raised with the <see cref="Problem"/> when the <see cref="Limit"/> falls.</summary>
+    public event Action<string>? Limited;
+
+    /// <summary>
+    /// A level to keep, however slow the device is, within the <see cref="Limit"/>. Default null: the level follows the
+    /// device.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">It is no level.</exception>
     public PredictionLevel? Fixed
     {
@@ -53,7 +60,15 @@ public sealed class CpuBudget
     /// <summary>The level in effect. It changes when the server has agreed, a round trip after the decision.</summary>
     public PredictionLevel Level { get; internal set; }
 
-    internal PredictionLevel Wanted => Fixed ?? _affordable;
+    /// <summary>
+    /// The most that this client can predict. It falls for good after repeated desyncs, or if a kernel cannot run.
+    /// </summary>
+    public PredictionLevel Limit { get; private set; }
+
+    /// <summary>Why the <see cref="Limit"/> is below full prediction; null if it is not.</summary>
+    public string? Problem { get; private set; }
+
+    internal PredictionLevel Wanted => Fixed < Limit ? Limit : Fixed ?? _affordable;
 
     /// <summary>For hosts: reports the frames since the last call. Call it at least four times a second.</summary>
     /// <param name="frames">Their number.</param>
@@ -76,6 +91,21 @@ public sealed class CpuBudget
             TryStepUp(_window.BusyMs / _window.BudgetMs);
     }
 
+    /// <summary>Never predicts more than a level again.</summary>
+    /// <param name="level">The new <see cref="Limit"/>, unless that is as low already.</param>
+    /// <param name="reason">Completes the sentence of <see cref="Problem"/>.</param>
+    internal void Restrict(PredictionLevel level, string reason)
+    {
+        if (level <= Limit)
+            return;
+        Limit = level;
+        if (_affordable < level)
+            _affordable = level;
+        var predicted = level == PredictionLevel.Own ? "only its own players" : "nothing";
+        Problem = $"This client plays on, but predicts {predicted}, because {reason}";
+        Limited?.Invoke(Problem);
+    }
+
     private void StepDown()
     {
         _debtMs = 0;
@@ -90,7 +120,7 @@ public sealed class CpuBudget
         _window = default;
         ref var last = ref _attempts[(int)_affordable];
         var isDue = _nowMs >= last.AtMs + last.BackoffMs || share < ReliefFraction * last.Share;
-        if (_affordable == PredictionLevel.Full || share > CalmFraction || !isDue)
+        if (_affordable == Limit || share > CalmFraction || !isDue)
             return;
         last.AtMs = _nowMs;
         last.Share = share;

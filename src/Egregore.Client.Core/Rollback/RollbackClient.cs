@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Replication;
 using Egregore.World.Rollback;
@@ -24,6 +25,10 @@ public sealed class RollbackClient
     // After this long without a rollback, earlier ones no longer call for input delay.
     private const int QuietMs = 3_000;
 
+    // A keyframe repairs a desync. With this many in a minute, the device does not compute what the server does.
+    private const int DesyncsMax = 5;
+    private const int DesyncWindowMs = 60_000;
+
     private readonly ClientContext _context;
     private readonly ServerSession _server;
     private readonly Prediction _prediction;
@@ -33,6 +38,7 @@ public sealed class RollbackClient
     private readonly Func<PeerId, bool> _isAhead;
     private readonly SimulationTime _time;
     private readonly byte[] _payload;
+    private readonly Queue<long> _desyncTimesMs = new();
     private double _depthMs;
     private long _rolledBackMs;
     private bool _hasConfirmedInFrame;
@@ -60,7 +66,7 @@ public sealed class RollbackClient
         Replica.Stepped = OnStepped;
         Check = new HostCheck(context, server, Replica, warning => Warned?.Invoke(warning));
         Replica.RanInput = Check.OnInput;
-        Replica.Compared = Check.OnChecksum;
+        Replica.Compared = OnCompared;
     }
 
     /// <summary>Gets what looks like cheating by the host; each kind at most once in ten seconds.</summary>
@@ -257,6 +263,24 @@ public sealed class RollbackClient
 
             while (Replica.NextInputTick(peer) is { } tick && tick <= stream.NewestTick)
                 Replica.AddInput(peer, stream.At(tick));
+        }
+    }
+
+    /// <summary>A checksum covers only confirmed ticks, so no delay, loss or peer can make it differ.</summary>
+    private void OnCompared(bool isEqual)
+    {
+        Check.OnChecksum(isEqual);
+        if (isEqual)
+            return;
+        _desyncTimesMs.Enqueue(_context.NowMs);
+        if (_desyncTimesMs.Count < DesyncsMax)
+            return;
+        if (_context.NowMs - _desyncTimesMs.Dequeue() <= DesyncWindowMs)
+        {
+            _context.Budget.Restrict(
+                PredictionLevel.Own,
+                $"its simulation has differed from the server's {DesyncsMax} times within a minute."
+            );
         }
     }
 

@@ -423,6 +423,35 @@ public sealed class NetcodeTests
         }
     }
 
+    [Theory]
+    [InlineData(Netcode.Rollback, true, PredictionLevel.None)]
+    [InlineData(Netcode.Replicated, true, PredictionLevel.None)]
+    [InlineData(Netcode.Rollback, false, PredictionLevel.Own)]
+    [InlineData(Netcode.Replicated, false, PredictionLevel.Full)]
+    public void A_client_without_the_kernel_plays_at_the_highest_level_that_needs_none(
+        Netcode netcode,
+        bool isCharacter,
+        PredictionLevel expected
+    )
+    {
+        var world = isCharacter ? Start(netcode, Yard) : Start(netcode, () => new TopDown());
+        var ada = world.Add("Ada", room: "", network: null, world.Random.NextKey());
+        foreach (var path in ada.ClientCore.World.ClientKernels.Keys)
+            ada.ClientCore.KernelUnavailable(path, "It is a test.");
+        world.AdvanceUntil(() => ada.ClientCore.IsReady);
+        var start = ada.Position;
+
+        byte[] right = [127, .. new byte[ada.ClientCore.World.Motion!.InputSizeBytes - 1]];
+        ada.Move(right);
+        ada.Call(Calls.Put(1, RigidBody.Sphere(Position.At(20, 3), 0.5) with { Velocity = Position.At(1, 0) }));
+        world.Advance(seconds: 1);
+
+        Assert.Equal(expected, ada.Prediction.Level);
+        Assert.Equal(expected == PredictionLevel.Full, ada.Prediction.Problem is null);
+        Assert.True(ada.Position.X > start.X + 1);
+        Assert.True(ada.Sees<Prop>(1)!.Body.At.X > 20);
+    }
+
     private static (TestWorld World, TestPlayer Ada) Open(Netcode netcode)
     {
         var world = Start(netcode, Yard);

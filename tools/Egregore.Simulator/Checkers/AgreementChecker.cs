@@ -88,6 +88,8 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
             return ("a connected client has no session", "");
         if (player.ClientCore.Cache.PendingCount > 0)
             return ("a call is never answered", "");
+        if (player.Prediction.Level < player.Prediction.Limit)
+            return ("a client predicts more than it can", player.Prediction.Problem!);
         if ((isSpectator && features.Has(Features.DelayedSpectators)) || IsStranded(world, device.Id))
             return null;
         if (isSpectator && FindCameraZone(player, world) is { } zone)

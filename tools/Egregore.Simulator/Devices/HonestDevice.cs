@@ -3,6 +3,7 @@ using Egregore.Protocol;
 using Egregore.Simulator.Checkers;
 using Egregore.Testing;
 using Egregore.World.Journal;
+using Egregore.World.Rollback;
 
 namespace Egregore.Simulator.Devices;
 
@@ -13,7 +14,10 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
     public const int LeaderboardTop = 3;
 
     private Dictionary<uint, Ledger.Entry> _calls = [];
+    private Replica? _replica;
     private int _tickCostMs;
+    private bool _miscomputes;
+    private bool _lacksKernels;
 
     /// <summary>Its newest client; null before its first join.</summary>
     public TestPlayer? Player { get; private set; }
@@ -98,6 +102,21 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
     {
         Tell($"a tick takes {tickCostMs} ms");
         _tickCostMs = tickCostMs;
+    }
+
+    /// <summary>From now on, its steps are wrong in their last bit, as with a bad compiler.</summary>
+    public void Miscompute()
+    {
+        Tell("miscompute");
+        _miscomputes = true;
+        _replica?.Differed = null;
+    }
+
+    /// <summary>Its later clients cannot run the game's kernels.</summary>
+    public void RemoveKernels()
+    {
+        Tell("remove the kernels");
+        _lacksKernels = true;
     }
 
     public override void RequestReplay(uint seconds)
@@ -186,12 +205,13 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
 
     public bool IsOwn(PeerId player) => SecretChecker.IsSeatOf(Id, player);
 
-    /// <summary>Gets a good line and a fast processor, and stands still. A page of an old release reloads.</summary>
+    /// <summary>Gets a good line and a good processor, and stands still. A page of an old release reloads.</summary>
     public void Calm()
     {
         HasSettled = true;
         Network = new();
         _tickCostMs = 0;
+        _miscomputes = false;
         Player?.IsOffline = false;
         if (Player?.ClientCore.ServerRefusal?.Code == RefusalCode.VersionMismatch)
             Join(Room, IsSpectator, new DeterministicRandom(0));
@@ -221,6 +241,7 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
         var core = player.ClientCore;
         if (core.Rollback is not null)
             Processor.Install(World, player, () => _tickCostMs);
+        InstallDefects(player);
         player.Client.Arriving = (from, message) => Context.Wiretap.Hear(this, from, message);
         core.Cache.Settled += result =>
         {
@@ -236,6 +257,26 @@ internal sealed class HonestDevice(string name, EcdsaP256 key, Features features
 
     protected override void Send(ReducerCall call, Ledger.Entry entry, DeterministicRandom random) =>
         Send(call, entry, AnySeat(random));
+
+    private void InstallDefects(TestPlayer player)
+    {
+        var core = player.ClientCore;
+        _replica = core.Rollback?.Replica;
+        _replica?.Stepped += (_, state, _) => Spoil(state);
+        core.Player.Seat.Stepped += _ => Spoil(core.Player.Seat.Now);
+        if (_miscomputes)
+            _replica?.Differed = null;
+        player.Prediction.Limited += _ =>
+            Context.Log.Count(core.Session == 0 ? "clients without kernels" : "clients limited by desyncs");
+        foreach (var path in core.World.ClientKernels.Keys.Where(_ => _lacksKernels))
+            core.KernelUnavailable(path, "The script has removed it.");
+
+        void Spoil(byte[] state)
+        {
+            if (_miscomputes)
+                state[0]++;
+        }
+    }
 
     private void Send(ReducerCall call, Ledger.Entry entry, Egregore.Client.LocalSeat? seat)
     {

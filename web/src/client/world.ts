@@ -282,6 +282,11 @@ export class World {
     return this.#cores.runtime?.budget.level ?? 'none';
   }
 
+  /** Why {@link prediction} stays below `full`, however fast the device is; otherwise null. */
+  get predictionProblem(): string | null {
+    return this.#cores.runtime?.budget.problem ?? null;
+  }
+
   /** Fixes {@link prediction} for this tab, or leaves it to the engine again. */
   setPrediction(level: World['prediction'] | 'auto'): void {
     if (!LEVELS.includes(level)) throw new EgregoreError('bad-arguments', `level must be one of ${LEVELS.join(', ')}.`);

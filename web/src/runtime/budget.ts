@@ -8,6 +8,8 @@ const REPORT_MS = 200;
 /** Measures the engine's share of the page's time for `CpuBudget` in C#, which decides how much to predict. */
 export class Budget {
   level: PredictionLevel = 'full';
+  /** Why this device cannot predict fully. */
+  problem: string | null = null;
   readonly #tab: TabExports;
   readonly #setting: () => string | null;
   #frames = 0;

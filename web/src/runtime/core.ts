@@ -68,6 +68,7 @@ export class RuntimeCore implements Core {
     this.#reader = new FrameReader(identity, host);
     this.seats = new Seats(this.tab, identity, host.now);
     this.budget = new Budget(this.tab, () => host.prediction?.() ?? null);
+    this.#reader.onPredictionProblem = (text) => console.warn((this.budget.problem = text));
     this.#reader.onSeatEnd = (id, code, text) => {
       for (const [number, seat] of this.seats.all)
         if (seat.id === id)

@@ -29,6 +29,7 @@ const WARNINGS = [
 export class FrameReader {
   onReplay: ((file: Uint8Array<ArrayBuffer>) => void) | undefined;
   onSeatEnd: ((id: string, code: number, text: string) => void) | undefined;
+  onPredictionProblem: ((text: string) => void) | undefined;
   readonly #host: CoreHost;
   readonly #formats: readonly RowFormat[];
   readonly #forwarded: ForwardedRows;
@@ -124,6 +125,8 @@ export class FrameReader {
         return host.module(source, 'events', body.slice());
       case RecordType.Warning:
         return host.warn?.(WARNINGS[source]!);
+      case RecordType.PredictionProblem:
+        return this.onPredictionProblem?.(text(0));
       case RecordType.GameError:
         dev?.fail(text(0));
         return console.error(text(0));

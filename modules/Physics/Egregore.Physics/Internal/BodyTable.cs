@@ -84,7 +84,8 @@ public abstract class BodyTable : IRegisteringExtension
         (motion as ICollidingMotion)?.ExpectObstacles();
         if (world.IsRollback)
         {
-            Rapier.LoadInClients(world);
+            // Only a replica steps bodies.
+            Rapier.LoadInClients(world, levelWithout: PredictionLevel.Own);
             world.Simulate(StepReducer, static ctx => ((BodyIndex)ctx.Db.Obstacles!).Step.Run(ctx));
         }
 
