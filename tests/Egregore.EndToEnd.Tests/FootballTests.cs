@@ -1,4 +1,6 @@
+using System.Text.RegularExpressions;
 using Egregore.Client;
+using Egregore.Protocol;
 using Egregore.WebRtc.Tests.Interop;
 using Egregore.World.Rollback;
 
@@ -61,7 +63,7 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
             new GameClientOptions { Name = "Cay", Room = room }
         );
         List<StateDifference> differences = [];
-        cay.Prediction.Fixed = Protocol.PredictionLevel.Full;
+        cay.Prediction.Fixed = PredictionLevel.Full;
         cay.ClientCore.Rollback!.Replica.Differed = differences.Add;
 
         await UpdateUntilAsync(ada.UntilAsync("window.wasLinked"));
@@ -97,6 +99,28 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
                 cay.Update();
             await task;
         }
+    }
+
+    [Fact]
+    public async Task A_page_that_keeps_desyncing_predicts_less_and_says_why()
+    {
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Football"), "--no-udp");
+        await using var ada = await chromium.VisitAsync(server.Address + "/health");
+        await ada.Page.RouteWebSocketAsync(new Regex("/ws"), page =>
+            page.ConnectToServer().OnMessage(frame => page.Send(SpoilChecksums(frame.Binary!)))
+        );
+        await ada.Page.ReloadAsync();
+        await ada.Page.EvaluateAsync("void (window.warnings = [], console.warn = (text) => warnings.push(text))");
+        await ada.Page.EvaluateAsync(Watch, "blue");
+        await ada.Page.EvaluateAsync("world.setPrediction('full')");
+
+        await ada.UntilAsync("world.predictionProblem && world.prediction === 'own' && world.status === 'live'");
+
+        var warning = Assert.Single(await ada.EvaluateAsync<string[]>("warnings"));
+        Assert.Equal(warning, await ada.EvaluateAsync<string>("world.predictionProblem"));
+        Assert.Contains("differed from the server's", warning, StringComparison.Ordinal);
+        await ada.EvaluateAsync<bool>("(kicks.length = 0, true)");
+        await ada.UntilAsync("kicks.length > 0");
     }
 
     [Fact]
@@ -216,5 +240,25 @@ public sealed class FootballTests(BrowserFixture chromium, FirefoxFixture firefo
 
         Assert.Empty(await ada.EvaluateAsync<string[]>("errors"));
         Assert.Empty(ada.Errors);
+    }
+
+    /// <summary>A confirmation comes as one part: its kind, its header, a number of ticks, and the checksum.</summary>
+    private static byte[] SpoilChecksums(byte[] message)
+    {
+        EnvelopeCodec.TryRead(message, out var outer);
+        if (outer.Header.Kind != Kind.Batch)
+            return Spoil(message);
+        for (var batch = new BatchReader(outer.Payload); batch.TryNext(out var inner); )
+            Spoil(inner);
+        return message;
+
+        byte[] Spoil(ReadOnlySpan<byte> envelope)
+        {
+            EnvelopeCodec.TryRead(envelope, out var view);
+            var isConfirmation = view.Header.Kind == Kind.Part && view.Payload[0] == (byte)Kind.Confirmation;
+            if (isConfirmation && message.AsSpan().Overlaps(view.Payload, out var at))
+                message[at + 1 + World.Replication.SnapshotHeader.SizeBytes + 1] ^= 1;
+            return message;
+        }
     }
 }
