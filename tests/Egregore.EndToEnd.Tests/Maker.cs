@@ -112,15 +112,17 @@ internal sealed class Maker : IDisposable
         foreach (var folder in from.EnumerateDirectories())
         {
             var isBuiltPage = folder.Name == "wwwroot" && from.EnumerateDirectories("page").Any();
-            if (folder.Name is not ("bin" or "obj" or "data" or "node_modules") && !isBuiltPage)
+            if (folder.Name is not ("bin" or "obj" or "data" or "node_modules" or ".godot") && !isBuiltPage)
                 Copy(folder, Path.Combine(to, folder.Name));
         }
     }
 
-    public async Task RunAsync(params string[] arguments)
+    /// <summary>Runs a command of <c>dotnet</c> that must succeed, and returns its output.</summary>
+    public async Task<string> RunAsync(params string[] arguments)
     {
         using var command = new MakerCommand(_folder, _folder, arguments);
         await command.EndsAsync();
+        return command.Output;
     }
 
     public MakerCommand Start(params string[] arguments) => new(_folder, Game, arguments, variables: Variables);
@@ -146,32 +148,37 @@ internal sealed class Maker : IDisposable
 
     public MakerCommand StartPublished(params string[] arguments) => new(_folder, Published, arguments);
 
-    /// <summary>
-    /// Builds a program for .NET 8 that plays the game. It runs on a newer .NET if .NET 8 is not installed.
-    /// </summary>
-    public async Task BuildDesktopAsync()
+    /// <summary>Writes the project Desktop, a C# client of the game. It also runs on a newer .NET.</summary>
+    public async Task NewClientAsync(string framework, string program, string? package = null)
     {
         Directory.CreateDirectory(Desktop);
+        await File.WriteAllTextAsync(Path.Combine(Desktop, "Program.cs"), program);
         await File.WriteAllTextAsync(
             Path.Combine(Desktop, "Desktop.csproj"),
-            """
+            $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net8.0</TargetFramework>
+                <TargetFramework>{framework}</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <RollForward>Major</RollForward>
                 <UseAppHost>false</UseAppHost>
               </PropertyGroup>
               <ItemGroup>
                 <PackageReference Include="Egregore.Client" Version="0.1.0" />
-                <ProjectReference Include="../MyGame/MyGame.csproj" />
+                {(package is null ? "" : $"<PackageReference Include='{package}' Version='0.1.0' />")}
+                <ProjectReference Include="../{Name}/{Name}.csproj" />
               </ItemGroup>
             </Project>
             """
         );
-        await File.WriteAllTextAsync(
-            Path.Combine(Desktop, "Program.cs"),
+    }
+
+    /// <summary>Builds a program for .NET 8 that plays the game, and has no code of the server.</summary>
+    public async Task BuildDesktopAsync()
+    {
+        await NewClientAsync(
+            "net8.0",
             """
             using Egregore.Client;
 
@@ -189,6 +196,8 @@ internal sealed class Maker : IDisposable
             """
         );
         await RunAsync("build", "Desktop");
+        Assert.NotEmpty(ShippedFiles.With("Somebody was faster", Path.Combine(Game, "bin/Debug/net8.0")));
+        Assert.Empty(ShippedFiles.With("Somebody was faster", Desktop));
     }
 
     public MakerCommand StartDesktop(string address) =>

@@ -12,6 +12,27 @@ public sealed class SampleTests(BrowserFixture browser) : IClassFixture<BrowserF
 {
     private const string Key = "the-api-key-of-the-packaged-arena";
 
+    private const string Racer = """
+        using var world = await Egregore.Client.GameClient.JoinAsync(new Uri(args[0]), new Scramble());
+        world.Prediction.Fixed = Egregore.Protocol.PredictionLevel.Full;
+        var checksums = 0;
+        if (world.ClientCore.Rollback is { } rollback)
+            rollback.Replica.Compared += isEqual => checksums += isEqual ? 1 : 0;
+        // Nothing but its input lifts it that far.
+        var (lowest, isJumping) = (world.Me.Y, false);
+        while (world.Me.Y < lowest + 1 || (world.ClientCore.Rollback is not null && checksums < 3))
+        {
+            isJumping = !isJumping;
+            var buttons = isJumping ? Egregore.Physics.CharacterButtons.Jump : default;
+            world.Move(new Egregore.Physics.CharacterInput(0, 0, Buttons: buttons));
+            world.Update();
+            lowest = Math.Min(lowest, world.Me.Y);
+            await Task.Delay(50);
+        }
+
+        Console.WriteLine($"It has jumped at the level {world.Prediction.Level}.");
+        """;
+
     [Fact]
     public async Task Every_sample_builds_and_the_arena_blasts_a_hill_in_a_room_that_the_packaged_lend_computes()
     {
@@ -55,6 +76,32 @@ public sealed class SampleTests(BrowserFixture browser) : IClassFixture<BrowserF
         Assert.Equal(0, await PhysicsAsync(http, "", "byHelpers"));
         Assert.DoesNotContain("warning", lend.Output, StringComparison.Ordinal);
         Assert.Empty(ada.Errors);
+    }
+
+    [Fact]
+    public async Task A_stripped_client_of_Scramble_runs_the_kernel_and_plays_on_without_it()
+    {
+        using var maker = new Maker { Name = "Scramble" };
+        maker.CopySample("Scramble");
+        await maker.NewClientAsync("net10.0", Racer);
+        await maker.RunAsync("build", "Desktop", "-p:EgregoreBuildPage=false");
+        var output = Path.Combine(maker.Folder, "Desktop/bin/Debug/net10.0");
+        Assert.Empty(ShippedFiles.With("The race is full", output));
+        using var server = maker.Start("run", "--no-build", "--", "--url", maker.Address);
+        await server.WaitForOutputAsync("/console#key=");
+
+        Assert.Equal(["It has jumped at the level Full."], await PlayAsync());
+        foreach (var missing in (string[])["*wasmtime.*", "Wasmtime.Dotnet.dll", "Egregore.Sandbox.dll"])
+        {
+            Array.ForEach(Directory.GetFiles(output, missing, SearchOption.AllDirectories), File.Delete);
+            var lines = await PlayAsync();
+            Assert.Single(lines, line => line.StartsWith("This client plays on", StringComparison.Ordinal));
+            Assert.Contains("It has jumped at the level None.", lines);
+            Assert.DoesNotContain(lines, line => line.Contains("prediction of", StringComparison.Ordinal));
+        }
+
+        async Task<string[]> PlayAsync() =>
+            (await maker.RunAsync(Path.Combine(output, "Desktop.dll"), maker.Address)).Trim().Split('\n');
     }
 
     private static MakerCommand Run(Maker maker, params string[] arguments) =>

@@ -1,5 +1,3 @@
-using System.IO.Compression;
-using System.Text;
 using Egregore.Server.Tests.Support;
 
 namespace Egregore.EndToEnd.Tests;
@@ -25,9 +23,12 @@ public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<Brow
             [Reducer(Internal = true)]
             private string Read(ReducerContext ctx, int id) => Notes.Find(id)?.Text ?? "hush-reducer";
 
+            [Reducer(Predicted = true)]
+            private void Wave(ReducerContext ctx) => Notes.Put(new(0, ctx.IsPrediction ? "shown-predicted" : "waved"));
+
             [Effect(OnSuccess = nameof(Announced))]
             private async Task Announce(EffectContext ctx, int id) =>
-                await ctx.Http.PostAsJsonAsync(ctx.Config["Webhook"], new { id, Signature, Word = Words.All[0] });
+                await ctx.Http.PostAsJsonAsync(ctx.Config["Webhook"], new { id, Signature, Words.All, Vault.Code });
 
             private void Announced(ReducerContext ctx, int id)
             {
@@ -39,14 +40,28 @@ public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<Brow
         }
         """;
 
+    private const string Vault = """public static class Vault { public static string Code => "hush-library"; }""";
+
+    private const string Client = """
+        using var world = await Egregore.Client.GameClient.JoinAsync(new Uri(args[0]), new MyGame());
+        var call = world.CallAsync(MyGame.Calls.Wave());
+        Console.WriteLine(world.Table<MyGame.Note, int>().Find(0)?.Text);
+        for (; !call.IsCompleted; await Task.Delay(10))
+            world.Update();
+        await call;
+        """;
+
     [Fact]
-    public async Task An_effect_survives_a_kill_and_no_file_for_browsers_has_the_servers_code_or_settings()
+    public async Task An_effect_survives_a_kill_and_no_file_for_clients_has_the_servers_code_or_settings()
     {
         using var maker = new Maker();
         using var service = new Receiver();
         using var http = new HttpClient { BaseAddress = new Uri(maker.Address) };
         await maker.NewGameAsync();
         await maker.ChangeAsync("MyGame.cs", _ => Rules);
+        await maker.RunAsync("new", "classlib", "-n", "Vault");
+        await maker.RunAsync("add", "MyGame", "reference", "Vault");
+        await maker.ChangeAsync("../Vault/Class1.cs", _ => Vault);
         await File.WriteAllTextAsync(
             Path.Combine(maker.Game, "appsettings.json"),
             $$"""{ "Egregore": { "Url": "{{maker.Address}}", "Config": { "Webhook": "{{service.Url}}hush-url" } } }"""
@@ -55,20 +70,22 @@ public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<Brow
         {
             await run.WaitForOutputAsync(maker.Address);
             Assert.DoesNotContain("warning", run.Output, StringComparison.Ordinal);
-            AssertClean([await http.GetByteArrayAsync("/_egregore/game/MyGame.dll")]);
+            AssertClean(await http.GetByteArrayAsync("/_egregore/game/MyGame.dll"));
             await WriteAsync(maker, service, status: 200);
             await run.WaitForOutputAsync("announce: announced 1");
+            await CheckNativeClientsAsync(maker);
         }
 
+        await CheckHostsAsync(maker);
         await maker.PublishAsync("out");
         var files = Directory.GetFiles(Path.Combine(maker.Published, "wwwroot"), "*", SearchOption.AllDirectories);
-        AssertClean([.. files.Select(Decompress)]);
+        AssertClean(Path.Combine(maker.Published, "wwwroot"));
         Assert.DoesNotContain(files, file => file.Contains("System.Net.Http", StringComparison.Ordinal));
         string key;
         using (var server = maker.StartPublished("egregore.dll", "MyGame.dll"))
         {
             await server.WaitForOutputAsync(maker.Address);
-            AssertClean([await http.GetByteArrayAsync("/_egregore/game/MyGame.dll")]);
+            AssertClean(await http.GetByteArrayAsync("/_egregore/game/MyGame.dll"));
             key = await WriteAsync(maker, service, status: null);
         }
 
@@ -106,25 +123,62 @@ public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<Brow
         return await service.NextAsync(status);
     }
 
-    private static void AssertClean(byte[][] files)
+    /// <summary>Builds and publishes a C# client in several ways, and lets each result call the server.</summary>
+    private static async Task CheckNativeClientsAsync(Maker maker)
     {
-        Assert.True(Has("shown-predicted"));
-        Assert.False(Has("hush-"));
+        var folder = Path.Combine(maker.Folder, "Desktop");
+        await maker.NewClientAsync("net10.0", Client);
+        Assert.DoesNotContain("warning", await maker.RunAsync("build", "Desktop"), StringComparison.Ordinal);
+        await maker.RunAsync("publish", "Desktop", "--no-build", "-c", "Debug", "-o", "Desktop/bin/plain");
+        string[] single = ["--use-current-runtime", "-p:UseAppHost=true", "-p:PublishSingleFile=true"];
+        await maker.RunAsync(["publish", "Desktop", "-o", "Desktop/bin/single", "-p:PublishTrimmed=true", .. single]);
+        foreach (var output in (string[])["bin/Debug/net10.0", "bin/plain", "bin/single"])
+            AssertClean(Path.Combine(folder, output));
+        AssertClean(folder);
+        Assert.DoesNotContain("Desktop.deps.json", ShippedFiles.With("Vault.dll", Path.Combine(folder, "bin/plain")));
 
-        bool Has(string text) =>
-            files.Any(file =>
-                file.AsSpan().IndexOf(Encoding.Unicode.GetBytes(text)) >= 0
-                || file.AsSpan().IndexOf(Encoding.UTF8.GetBytes(text)) >= 0
-            );
+        Assert.Contains("shown-predicted", await maker.RunAsync("Desktop/bin/plain/Desktop.dll", maker.Address));
+        using var bundle = new MakerCommand(maker.Folder, folder, [maker.Address], $"{folder}/bin/single/Desktop");
+        await bundle.EndsAsync();
+        Assert.Contains("shown-predicted", bundle.Output);
     }
 
-    private static byte[] Decompress(string path)
+    /// <summary>A program that runs a server has the whole game. Only one that players get is warned.</summary>
+    private static async Task CheckHostsAsync(Maker maker)
     {
-        using var file = File.OpenRead(path);
-        using Stream plain =
-            Path.GetExtension(path) == ".br" ? new BrotliStream(file, CompressionMode.Decompress) : file;
-        using var bytes = new MemoryStream();
-        plain.CopyTo(bytes);
-        return bytes.ToArray();
+        (string Package, string Program, bool IsWarned)[] hosts =
+        [
+            ("Egregore.Hosts.Native", "", true),
+            ("Egregore.Testing", "_ = new Egregore.Testing.TestWorld<MyGame>();", false),
+            ("Egregore.Server", "_ = new Egregore.Server.ServerOptions();", false),
+        ];
+        var output = Path.Combine(maker.Folder, "Desktop/bin/Debug/net10.0");
+        foreach (var (package, program, isWarned) in hosts)
+        {
+            await maker.NewClientAsync("net10.0", Client + program, package: package);
+            var log = await maker.RunAsync("build", "Desktop", "-p:TreatWarningsAsErrors=true");
+            Assert.Equal(isWarned, log.Contains("warning EGWHOLE", StringComparison.Ordinal));
+            Assert.Equal(["MyGame.dll"], ShippedFiles.With("hush-reducer", output));
+            Assert.Equal(isWarned ? [] : ["appsettings.json"], ShippedFiles.With("hush-url", output));
+            Assert.Equal(["Vault.dll"], ShippedFiles.With("hush-library", output));
+            Assert.Contains("Desktop.deps.json", ShippedFiles.With("Vault.dll", output));
+        }
+
+        // Nothing of it stays behind.
+        await maker.NewClientAsync("net10.0", Client);
+        await maker.RunAsync("build", "Desktop");
+        AssertClean(output);
+    }
+
+    private static void AssertClean(byte[] file)
+    {
+        Assert.True(ShippedFiles.Has(file, "shown-predicted"));
+        Assert.False(ShippedFiles.Has(file, "hush-"));
+    }
+
+    private static void AssertClean(string folder)
+    {
+        Assert.NotEmpty(ShippedFiles.With("shown-predicted", folder));
+        Assert.Empty(ShippedFiles.With("hush-", folder));
     }
 }
