@@ -4,7 +4,8 @@ using Egregore.Hosts;
 const int UsageError = 64;
 const int ServerUnavailable = 69;
 
-// Nothing here awaits, because a window must stay on the program's main thread.
+// Nothing here awaits, because a window must stay on the program's main thread. Blocking on a join is safe only
+// because this thread has no synchronization context yet.
 if (args is [])
 {
     var options = new LocalRoomOptions { Name = "Player 1" };
