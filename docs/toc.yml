@@ -69,6 +69,8 @@
       href: guides/unity.md
     - name: Use Godot 4
       href: guides/godot.md
+    - name: Use Godot with C#
+      href: guides/godot-csharp.md
     - name: Phones, portals and app stores
       href: guides/portals.md
     - name: Test a game

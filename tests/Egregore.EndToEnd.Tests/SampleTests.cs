@@ -104,6 +104,33 @@ public sealed class SampleTests(BrowserFixture browser) : IClassFixture<BrowserF
             (await maker.RunAsync(Path.Combine(output, "Desktop.dll"), maker.Address)).Trim().Split('\n');
     }
 
+    /// <summary>These are the commands of Godot's editor and of its export. Nothing here runs Godot.</summary>
+    [Fact]
+    public async Task The_Godot_sample_compiles_and_has_no_code_of_the_server()
+    {
+        const string Secret = "You get another power-up";
+        const string Project = "Football.Godot/Football.Godot.csproj";
+        using var maker = new Maker { Name = "Football" };
+        await maker.NewFromTemplateAsync("egregore-football");
+        maker.CopySample("Football.Godot");
+
+        await maker.RunAsync("build", "Football.Godot/Football.Godot.sln", "-warnaserror");
+        string[] export = ["-c", "ExportRelease", "--use-current-runtime", "--self-contained"];
+        await maker.RunAsync(["publish", Project, "-o", "Football.Godot/.godot/export", .. export]);
+
+        var folder = Path.Combine(maker.Folder, "Football.Godot/.godot");
+        Assert.NotEmpty(ShippedFiles.With(Secret, Path.Combine(maker.Game, "bin")));
+        Assert.Empty(ShippedFiles.With(Secret, folder));
+        foreach (var output in (string[])["mono/temp/bin/Debug", "export"])
+        {
+            Assert.Contains("Football.dll", ShippedFiles.With("UsePower", Path.Combine(folder, output)));
+            Assert.Contains(
+                "Football.Godot.deps.json",
+                ShippedFiles.With("Football.dll", Path.Combine(folder, output))
+            );
+        }
+    }
+
     private static MakerCommand Run(Maker maker, params string[] arguments) =>
         maker.Start(["run", "--no-build", "-c", "Release", "--", .. arguments]);
 
