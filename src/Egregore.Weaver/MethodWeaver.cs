@@ -1,6 +1,7 @@
 using Mono.Cecil;
 using Mono.Cecil.Cil;
 using Mono.Cecil.Rocks;
+using static Egregore.Weaver.Instructions;
 using static Mono.Cecil.Cil.Instruction;
 
 namespace Egregore.Weaver;
@@ -37,14 +38,6 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
         }
         _body.OptimizeMacros();
     }
-
-    public static Instruction[] TargetsOf(Instruction branch) =>
-        branch.Operand switch
-        {
-            Instruction one => [one],
-            Instruction[] many => many,
-            _ => [],
-        };
 
     private static bool JumpsBack(Instruction branch) => TargetsOf(branch).Any(to => to.Offset <= branch.Offset);
 
@@ -299,29 +292,6 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
             code.AddRange([Create(OpCodes.Ldloc, size), Create(OpCodes.Conv_R8), Create(OpCodes.Mul)]);
         }
         Before(at, [.. code, .. Reserve(item, at), .. arguments.Select(one => Create(OpCodes.Ldloc, one))]);
-    }
-
-    /// <summary>A type of a call's signature, which is written in terms of the callee's type parameters.</summary>
-    public static TypeReference TypeOf(TypeReference type, MethodReference call)
-    {
-        if (type is GenericParameter parameter)
-        {
-            var owner = parameter.Type == GenericParameterType.Method ? call : (object)call.DeclaringType;
-            return ((IGenericInstance)owner).GenericArguments[parameter.Position];
-        }
-        if (type is GenericInstanceType generic)
-        {
-            var closed = new GenericInstanceType(generic.ElementType);
-            generic.GenericArguments.ToList().ForEach(argument => closed.GenericArguments.Add(TypeOf(argument, call)));
-            return closed;
-        }
-        return type switch
-        {
-            ArrayType array => new ArrayType(TypeOf(array.ElementType, call), array.Rank),
-            ByReferenceType reference => new ByReferenceType(TypeOf(reference.ElementType, call)),
-            RequiredModifierType modified => TypeOf(modified.ElementType, call),
-            _ => type,
-        };
     }
 
     private Instruction[] Reserve(TypeReference item, Instruction at) =>

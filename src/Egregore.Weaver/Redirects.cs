@@ -2,6 +2,7 @@ using Egregore.Generator.Game;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
 using Mono.Cecil.Rocks;
+using static Egregore.Weaver.Instructions;
 using static Mono.Cecil.Cil.Instruction;
 
 namespace Egregore.Weaver;
@@ -31,12 +32,16 @@ internal sealed class Redirects
     public void Weave(MethodBody body)
     {
         body.SimplifyMacros();
-        foreach (var cast in FloatCasts.Find(body))
-            Replace(body, cast, [Create(OpCodes.Conv_R8), Call(FloatCasts.SubstituteOf(cast)!), Create(cast.OpCode)]);
+        foreach (var (instruction, _) in FloatStack.Trace(body))
+        {
+            if (CastOf(instruction) is { } cast)
+                Replace(body, instruction, [Create(OpCodes.Conv_R8), Call(cast), Create(instruction.OpCode)]);
+        }
         foreach (var instruction in body.Instructions.ToArray())
         {
-            if ((Substitute(instruction) ?? AddComparer(instruction) ?? ChangeComparer(instruction)) is { } code)
-                Replace(body, instruction, code);
+            var code = RoundOnce(instruction) ?? Substitute(instruction) ?? AddComparer(instruction);
+            if ((code ?? ChangeComparer(instruction)) is { } replacement)
+                Replace(body, instruction, replacement);
         }
         body.OptimizeMacros();
     }
@@ -50,13 +55,19 @@ internal sealed class Redirects
             : SubstituteKey.Of(method.Name, method.HasThis ? type : null, parameters, method.ReturnType.Name);
     }
 
-    /// <summary>The original object stays first, because branches, handlers and symbols refer to it.</summary>
-    private static void Replace(MethodBody body, Instruction original, Instruction[] code)
-    {
-        (original.OpCode, original.Operand) = (code[0].OpCode, code[0].Operand);
-        for (var i = code.Length - 1; i > 0; i--)
-            body.GetILProcessor().InsertAfter(original, code[i]);
-    }
+    /// <summary>
+    /// The method that replaces an unchecked cast from floating point to an integer, whose overflow depends on the
+    /// host; null for other instructions. As in .NET, small types truncate an int.
+    /// </summary>
+    private static string? CastOf(Instruction instruction) =>
+        instruction.OpCode.Code switch
+        {
+            Code.Conv_I1 or Code.Conv_U1 or Code.Conv_I2 or Code.Conv_U2 or Code.Conv_I4 => "ToInt",
+            Code.Conv_U4 => "ToUInt",
+            Code.Conv_I8 => "ToLong",
+            Code.Conv_U8 => "ToULong",
+            _ => null,
+        };
 
     private static TypeReference[] TypeArgumentsOf(MemberReference member) =>
         [.. (member as IGenericInstance ?? member.DeclaringType as IGenericInstance)?.GenericArguments ?? []];
@@ -67,6 +78,14 @@ internal sealed class Redirects
 
     private static IEnumerable<string> ParametersOf(MethodDefinition method) =>
         method.Parameters.Select(parameter => parameter.ParameterType.FullName);
+
+    /// <summary>
+    /// A cast from an unsigned integer to a float is two conversions. Mono rounds in both, and .NET once.
+    /// </summary>
+    private Instruction[]? RoundOnce(Instruction instruction) =>
+        instruction is { OpCode.Code: Code.Conv_R_Un, Next.OpCode.Code: Code.Conv_R4 }
+            ? [Create(OpCodes.Conv_U8), Call("ToFloat")]
+            : null;
 
     private Instruction[]? Substitute(Instruction instruction)
     {
@@ -110,7 +129,7 @@ internal sealed class Redirects
             && other is { IsPublic: true, Parameters: [.., var last] }
             && IsComparer(last)
             && ParametersOf(other).SkipLast(1).SequenceEqual(ParametersOf(method))
-            && IsString(TypeArgumentsOf(MethodWeaver.TypeOf(last.ParameterType, call))[0])
+            && IsString(TypeArgumentsOf(TypeOf(last.ParameterType, call))[0])
         );
         if (overload is null)
             return null;
@@ -140,13 +159,4 @@ internal sealed class Redirects
 
     private Instruction Call(string name, params TypeReference[] typeArguments) =>
         Create(OpCodes.Call, Instantiate(_module.ImportReference(_byName[name].Single()), typeArguments));
-
-    private static MethodReference Instantiate(MethodReference method, TypeReference[] typeArguments)
-    {
-        if (!method.HasGenericParameters)
-            return method;
-        var instance = new GenericInstanceMethod(method);
-        Array.ForEach(typeArguments, instance.GenericArguments.Add);
-        return instance;
-    }
 }

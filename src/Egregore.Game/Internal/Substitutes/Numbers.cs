@@ -99,6 +99,9 @@ public static class Numbers
         : x > 0 ? (ulong)x
         : 0;
 
+    /// <summary>Halving keeps the lowest bit, so that the only rounding sees whether it is a tie.</summary>
+    public static float ToFloat(ulong x) => (long)x >= 0 ? (long)x : 2 * (float)(long)((x >> 1) | (x & 1));
+
     /// <summary>A power of the radix gives an integer, so that <c>(int)Math.Log10(1000)</c> is 3.</summary>
     private static double ExactLog(double x, double radix)
     {
