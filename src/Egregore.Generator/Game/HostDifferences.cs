@@ -189,11 +189,16 @@ internal static class HostDifferences
             IMethodSymbol
             {
                 Name: "Compare" or "CompareTo" or "StartsWith" or "EndsWith" or "IndexOf" or "LastIndexOf"
-            } method => HasText(method.ContainingType)
+            } method => HasText(ComparedBy(method))
                 && !HasParameter(method, "StringComparison")
                 && !HasParameter(method, "Char"),
             _ => false,
         };
+
+    private static ITypeSymbol ComparedBy(IMethodSymbol method) =>
+        method.ContainingType is { Name: "IComparable", TypeArguments.Length: 1 } comparable
+            ? comparable.TypeArguments[0]
+            : method.ContainingType;
 
     /// <summary>Whether it orders strings with the default comparer.</summary>
     private static bool SortsByCulture(IOperation operation, ISymbol member)
