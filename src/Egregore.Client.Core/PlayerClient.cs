@@ -11,7 +11,7 @@ namespace Egregore.Client;
 /// <summary>
 /// What a player can do from C#. <c>GameClient</c> adds sockets and real time, and <c>TestPlayer</c> virtual ones.
 /// </summary>
-public abstract class PlayerClient
+public abstract partial class PlayerClient
 {
     private readonly Game _game;
     private readonly byte[] _input;
@@ -134,23 +134,6 @@ public abstract class PlayerClient
         _leaderboards = new Leaderboards(ClientCore);
         Timeline = new Timeline(ClientCore.Cache, ClientCore.Events, ClientCore.ServerClock);
         return ClientCore;
-    }
-
-    /// <summary>Loads the game's kernels outside of a browser. Call it before the client connects.</summary>
-    protected void LoadKernels()
-    {
-        foreach (var (path, kernel) in Definition.ClientKernels)
-        {
-            try
-            {
-                kernel.LoadNatively();
-            }
-            // Each runtime has its own exceptions for a missing assembly or library, and for code that it may not run.
-            catch (Exception e) when (e is not OutOfMemoryException)
-            {
-                ClientCore.KernelUnavailable(path, e.Message);
-            }
-        }
     }
 
     /// <summary>Runs one frame. The platform delivers received messages before it.</summary>

@@ -24,6 +24,9 @@ public abstract class QueryDefinition
     /// <returns>The encoded result table.</returns>
     /// <exception cref="ArgumentException">The bytes are not this query's argument table.</exception>
     public abstract byte[] Ask(Database db, ReadOnlySpan<byte> arguments);
+
+    /// <summary>Takes and returns the tables as records. They are encoded on the way, as they are for a page.</summary>
+    public abstract object AskRecord(Database db, object arguments);
 }
 
 /// <summary>A query of <typeparamref name="TArgs"/> that returns a <typeparamref name="TResult"/>.</summary>
@@ -34,6 +37,12 @@ internal sealed class QueryDefinition<TArgs, TResult>(string name, Func<TArgs, T
     public override TableSchema Arguments => TArgs.Schema;
 
     public override TableSchema Result => TResult.Schema;
+
+    public override object AskRecord(Database db, object arguments)
+    {
+        var error = TResult.TryRead(Ask(db, ((TArgs)arguments).ToArray().AsSpan()), out var result);
+        return result ?? throw new InvalidOperationException($"The result of {Name} is invalid: {error}.");
+    }
 
     public override byte[] Ask(Database db, ReadOnlySpan<byte> arguments)
     {

@@ -1,11 +1,7 @@
-using System.Reflection;
-using Egregore.Protocol;
-using Egregore.World;
-
-namespace Egregore.Testing;
+namespace Egregore.Client;
 
 // Queries.
-public sealed partial class TestPlayer
+public abstract partial class PlayerClient
 {
     /// <summary>Runs a <c>[Query]</c> of the game or of a module on the rows that this player has.</summary>
     /// <typeparam name="TResult">The method's return type.</typeparam>
@@ -27,11 +23,8 @@ public sealed partial class TestPlayer
 
         if (!value.PropertyType.IsAssignableTo(typeof(TResult)))
             throw new ArgumentException($"The query {name} returns {value.PropertyType}, not {typeof(TResult)}.");
-        var runQuery = typeof(TestPlayer)
-            .GetMethod(nameof(Ask), BindingFlags.NonPublic | BindingFlags.Instance)!
-            .MakeGenericMethod(types)
-            .CreateDelegate<Func<QueryDefinition, object, object>>(this);
-        return (TResult)value.GetValue(runQuery(query, Activator.CreateInstance(types[0], arguments)!))!;
+        return (TResult)
+            value.GetValue(query.AskRecord(ClientCore.Cache.Db, Activator.CreateInstance(types[0], arguments)!))!;
 
         static string Plain(string name) => name.Replace("_", "", StringComparison.Ordinal).ToUpperInvariant();
 
@@ -39,13 +32,5 @@ public sealed partial class TestPlayer
             argument is null
                 ? !type.IsValueType || Nullable.GetUnderlyingType(type) is not null
                 : type.IsInstanceOfType(argument);
-    }
-
-    private TAnswer Ask<TArguments, TAnswer>(QueryDefinition query, object arguments)
-        where TArguments : class, IFlatTable<TArguments>
-        where TAnswer : class, IFlatTable<TAnswer>
-    {
-        var error = TAnswer.TryRead(query.Ask(ClientCore.Cache.Db, ((TArguments)arguments).ToArray()), out var answer);
-        return answer ?? throw new InvalidOperationException($"The result of {query.Name} is invalid: {error}.");
     }
 }
