@@ -1,5 +1,4 @@
 // Polyfills for the .NET 9 APIs that the libraries use, for their .NET 8 builds.
-using System.Diagnostics.CodeAnalysis;
 
 namespace System
 {
@@ -27,20 +26,6 @@ namespace System.Buffers.Text
             var padded = text.ToString().Replace('-', '+').Replace('_', '/');
             return Convert.FromBase64String(padded.PadRight((padded.Length + 3) / 4 * 4, '='));
         }
-    }
-}
-
-namespace System.Collections.Generic
-{
-    /// <summary>
-    /// Replaces <c>Dictionary.AlternateLookup</c> for span keys, by allocating a string for each lookup.
-    /// </summary>
-    internal readonly struct TextLookup<TValue>(Dictionary<string, TValue> values)
-    {
-        public bool ContainsKey(ReadOnlySpan<char> key) => values.ContainsKey(key.ToString());
-
-        public bool TryGetValue(ReadOnlySpan<char> key, [MaybeNullWhen(false)] out TValue value) =>
-            values.TryGetValue(key.ToString(), out value);
     }
 }
 

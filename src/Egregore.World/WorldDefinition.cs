@@ -14,11 +14,7 @@ public sealed class WorldDefinition
     internal const string PlayerCallsIndex = "player";
 
     private readonly Dictionary<string, ReducerDefinition> _reducers = new(StringComparer.Ordinal);
-#if NET9_0_OR_GREATER
-    private readonly Dictionary<string, ReducerDefinition>.AlternateLookup<ReadOnlySpan<char>> _reducersBySpan;
-#else
-    private readonly TextLookup<ReducerDefinition> _reducersBySpan;
-#endif
+    private readonly ReducerDefinition[] _reducersByName;
 
     internal WorldDefinition(
         string name,
@@ -42,11 +38,7 @@ public sealed class WorldDefinition
         {
             _reducers.Add(reducer.Name, reducer);
         }
-#if NET9_0_OR_GREATER
-        _reducersBySpan = _reducers.GetAlternateLookup<ReadOnlySpan<char>>();
-#else
-        _reducersBySpan = new(_reducers);
-#endif
+        _reducersByName = [.. reducers.OrderBy(reducer => reducer.Name, StringComparer.Ordinal)];
         OnConnect = _reducers.GetValueOrDefault(EngineNames.Connect);
         OnDisconnect = _reducers.GetValueOrDefault(EngineNames.Disconnect);
     }
@@ -265,6 +257,17 @@ public sealed class WorldDefinition
     public QueryDefinition? FindQuery(string name) => Queries.FirstOrDefault(query => query.Name == name);
 
     /// <summary>Finds a reducer by name, without allocating.</summary>
-    internal ReducerDefinition? FindReducer(ReadOnlySpan<char> name) =>
-        _reducersBySpan.TryGetValue(name, out var reducer) ? reducer : null;
+    internal ReducerDefinition? FindReducer(ReadOnlySpan<char> name)
+    {
+        for (var (low, high) = (0, _reducersByName.Length); low < high; )
+        {
+            var middle = (low + high) / 2;
+            var order = name.SequenceCompareTo(_reducersByName[middle].Name);
+            if (order == 0)
+                return _reducersByName[middle];
+            (low, high) = order < 0 ? (low, middle) : (middle + 1, high);
+        }
+
+        return null;
+    }
 }

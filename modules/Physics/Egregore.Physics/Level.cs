@@ -186,7 +186,11 @@ public sealed class Level
         for (var x = minX; x <= maxX; x++)
         {
             for (var z = minZ; z <= maxZ; z++)
-                (CollectionsMarshal.GetValueRefOrAddDefault(_squares, KeyOf(x, z), out _) ??= []).Add(solid);
+            {
+                if (!_squares.TryGetValue(KeyOf(x, z), out var solids))
+                    _squares[KeyOf(x, z)] = solids = [];
+                solids.Add(solid);
+            }
         }
     }
 }

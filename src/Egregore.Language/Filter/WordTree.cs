@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Egregore.Language;
 
 /// <summary>A trie of words and phrases. A search takes time in proportion to the text's length.</summary>
@@ -27,10 +25,9 @@ internal sealed class WordTree
         {
             length += run.Count;
             var edge = Edge(node, run.Letter, run.Count);
-            ref var next = ref CollectionsMarshal.GetValueRefOrAddDefault(_next, edge, out var isKnown);
-            if (!isKnown)
+            if (!_next.TryGetValue(edge, out var next))
             {
-                next = _entries.Count;
+                _next[edge] = next = _entries.Count;
                 _entries.Add(null);
             }
             node = next;

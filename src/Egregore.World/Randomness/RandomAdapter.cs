@@ -12,14 +12,13 @@ internal sealed class RandomAdapter(DeterministicRandom source) : Random(0)
 
     public override int Next(int maxValue) => Next(0, maxValue);
 
-    public override int Next(int minValue, int maxValue) => (int)NextInt64(minValue, maxValue);
+    public override int Next(int minValue, int maxValue) => (int)Draw(minValue, maxValue);
 
     public override long NextInt64() => source.NextInt64();
 
-    public override long NextInt64(long maxValue) => NextInt64(0, maxValue);
+    public override long NextInt64(long maxValue) => Draw(0, maxValue);
 
-    public override long NextInt64(long minValue, long maxValue) =>
-        minValue == maxValue ? minValue : source.NextInt64(minValue, maxValue);
+    public override long NextInt64(long minValue, long maxValue) => Draw(minValue, maxValue);
 
     public override double NextDouble() => source.NextDouble();
 
@@ -30,4 +29,6 @@ internal sealed class RandomAdapter(DeterministicRandom source) : Random(0)
     public override void NextBytes(Span<byte> buffer) => source.NextBytes(buffer);
 
     protected override double Sample() => source.NextDouble();
+
+    private long Draw(long min, long exclusiveMax) => min == exclusiveMax ? min : source.NextInt64(min, exclusiveMax);
 }
