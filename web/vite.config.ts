@@ -25,8 +25,16 @@ const compressed: Plugin = {
 
 const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 
+interface BundleOptions {
+  define?: Record<string, unknown>;
+  /** Also writes the script to this folder. */
+  outDir?: string;
+  /** Makes a classic script that declares this variable, in the syntax that Unity's Emscripten can parse. */
+  variable?: string;
+}
+
 /** Builds one script without imports. */
-async function bundle(entry: string, define = {}, outDir?: string): Promise<string> {
+async function bundle(entry: string, { define = {}, outDir, variable }: BundleOptions = {}): Promise<string> {
   const [{ output }] = (await build({
     configFile: false,
     publicDir: false,
@@ -37,11 +45,11 @@ async function bundle(entry: string, define = {}, outDir?: string): Promise<stri
     // No style uses `light-dark()`, for which this would add variables.
     css: { lightningcss: { exclude: Features.LightDark } },
     build: {
-      target: 'es2022',
+      target: variable ? 'es2020' : 'es2022',
       cssMinify: true,
       write: outDir !== undefined,
       outDir,
-      lib: { entry: path(entry), formats: ['es'], fileName: '[name]' },
+      lib: { entry: path(entry), formats: [variable ? 'iife' : 'es'], name: variable, fileName: '[name]' },
       rolldownOptions: {
         treeshake: { moduleSideEffects: false },
         optimization: { inlineConst: { mode: 'all' } },
@@ -73,11 +81,17 @@ const client: Plugin = {
       drawn: await emit('drawn.js', 'src/client/drawn.ts'),
       maps: await emit('maps.js', 'src/maps/main.ts'),
     };
-    this.emitFile({ type: 'asset', fileName: 'egregore.js', source: await bundle('src/client/main.ts', { BUNDLES }) });
+    this.emitFile({
+      type: 'asset',
+      fileName: 'egregore.js',
+      source: await bundle('src/client/main.ts', { define: { BUNDLES } }),
+    });
     this.emitFile({ type: 'asset', fileName: 'egregore-client.js', source: await bundle('src/runtime/client.ts') });
+    const webgl = await bundle('src/runtime/webgl.ts', { variable: 'EgregoreWebGL' });
+    this.emitFile({ type: 'asset', fileName: 'Egregore.jspre', source: webgl });
     this.emitFile({ type: 'asset', fileName: 'modules/ui.js', source: await bundle('src/widgets/main.ts') });
     this.emitFile({ type: 'asset', fileName: 'modules/seats.js', source: await bundle('src/widgets/seats.ts') });
-    await bundle('src/client/node.ts', {}, path('dist-node'));
+    await bundle('src/client/node.ts', { outDir: path('dist-node') });
   },
 };
 

@@ -119,8 +119,8 @@ public partial class EgregoreConnection : Node
             Name = PlayerName,
             Room = Room.Length > 0 ? Room : options.Room,
             KeyFile = KeyFile.Length > 0 ? ProjectSettings.GlobalizePath(KeyFile) : null,
+            Log = text => GD.PushWarning(text),
         };
-        // A join reads files, and may compile the physics kernel for seconds, so it runs on another thread.
-        return Task.Run(() => GameClient.JoinAsync(server, game, options, cancellationToken: cancel), cancel);
+        return GameClient.JoinAsync(server, game, options, cancellationToken: cancel);
     }
 }

@@ -19,6 +19,7 @@ internal sealed class BrowserClient
     private readonly RowFeed _rowFeed;
     private readonly string[] _tables;
     private readonly Game _game;
+    private readonly BrowserModuleStore _store = new(new JsImports());
     private readonly string[] _modules;
     private StateTrace? _trace;
     private NetworkFeed? _network;
@@ -65,7 +66,7 @@ internal sealed class BrowserClient
         Core.Modules.Emitted += (module, body) => AddModuleRecord(RecordType.ModuleEvent, module, body);
         Core.Modules.Failed += (module, exception) =>
             _records.AddText(RecordType.GameError, $"The module {module} failed: {exception}");
-        Core.Modules.Saved += BrowserPlatform.SaveModule;
+        Core.Modules.Saved += _store.Save;
         Core.Events.Received += OnEvent;
         Core.Events.Settled += (number, isConfirmed) =>
             _records.Add(RecordType.Settled, new PredictionHead { Number = number, IsConfirmed = isConfirmed }, "");
@@ -164,7 +165,7 @@ internal sealed class BrowserClient
         _game.AreModulesDeferred = false;
         Core.Modules.Start(_game);
         foreach (var module in Core.Modules.Names)
-            _ = Platform.RestoreModuleAsync(module, () => NowMs);
+            _ = _store.RestoreAsync(Core, module, () => NowMs);
     }
 
     private void Pump(double nowMs, int queues)

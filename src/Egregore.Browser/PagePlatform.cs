@@ -6,7 +6,7 @@ using Egregore.Protocol;
 namespace Egregore.Browser;
 
 /// <summary>Connects a client core to the page's WebSocket. The page connects and reconnects.</summary>
-internal sealed class PagePlatform : BrowserPlatform
+internal sealed class PagePlatform() : BrowserPlatform(new JsImports())
 {
     // Bits that say which of the page's queues are not empty.
     private const int SocketQueue = 1;

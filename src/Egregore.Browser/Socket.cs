@@ -13,10 +13,10 @@ internal static partial class Socket
     public const byte Closed = 2;
 
     /// <summary>Drops the message if the socket is not open or its send buffer is full.</summary>
-    [JSImport("socketSend", BrowserPlatform.ImportModule)]
+    [JSImport("socketSend", JsImports.Module)]
     public static partial void Send([JSMarshalAs<JSType.MemoryView>] Span<byte> message);
 
     /// <summary>See <see cref="RecordReader"/>.</summary>
-    [JSImport("socketDrain", BrowserPlatform.ImportModule)]
+    [JSImport("socketDrain", JsImports.Module)]
     public static partial int Drain([JSMarshalAs<JSType.MemoryView>] Span<byte> destination);
 }

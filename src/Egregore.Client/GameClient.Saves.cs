@@ -1,3 +1,4 @@
+using Egregore.Client.Environments;
 using Egregore.Client.Internal;
 
 namespace Egregore.Client;
@@ -44,7 +45,7 @@ public sealed partial class GameClient
         CancellationToken cancel
     )
     {
-        using var key = await PlayerKey.LoadAsync(player.KeyFile, cancel);
+        using var key = await ClientEnvironment.Current.LoadKeyAsync(player.KeyFile, cancel);
         return await RequestAsync(
             server,
             async login =>

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Egregore.Client.Core;
+using Egregore.Client.Environments;
 using Egregore.Client.Internal;
 using Egregore.Protocol;
-using Egregore.WebRtc;
 
 namespace Egregore.Client;
 
@@ -28,20 +28,19 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     private readonly IGameClientPlatform _platform;
     private readonly HttpClient? _http;
     private readonly PlayerKey _key;
-    private readonly IDisposable? _rtc;
+    private readonly ClientLog _log;
     private readonly TimeProvider _time;
     private readonly long _startMs;
     private readonly long _startStamp;
     private readonly ConcurrentDictionary<uint, TaskCompletionSource<ReadOnlyMemory<byte>>> _calls = [];
     private readonly Queue<(TaskCompletionSource<ReadOnlyMemory<byte>> Call, CallResult Result)> _answered = new();
-    private readonly HashSet<string> _failedRules = [];
-    private readonly ModuleStore? _store;
     private readonly ITimer _idleTimer;
+    private ModuleStore? _store;
     private int _idleChecks;
     private bool _hasJoined;
 
     private GameClient(
-        IGameClientPlatform? local,
+        IGameClientPlatform platform,
         Game game,
         HttpClient? http,
         PlayerKey key,
@@ -49,10 +48,13 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         ulong seed,
         string room,
         GameClientOptions options,
-        TimeProvider time
+        TimeProvider time,
+        ClientLog log
     )
         : base(game, seed, room)
     {
+        _platform = platform;
+        _log = log;
         _http = http;
         _key = key;
         _time = time;
@@ -64,20 +66,6 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
             IsSpectator = options.Spectate,
             RoomOptions = game.EncodeOptions(options.RoomOptions),
         };
-        var isDirect = local is null && options is { Direct: true, Spectate: false };
-        if (OperatingSystem.IsBrowser())
-        {
-            _platform = new BlazorPlatform(room, new ServerLogin(http!), key, isDirect, options.HideAddress);
-        }
-        else
-        {
-            var rtc = isDirect ? OpenRtc(http!.BaseAddress!) : null;
-            var links = rtc is null ? null : new DirectLinks(rtc, RtcCertificate.Generate(), OnLinkProblem);
-            links?.HidesAddress = options.HideAddress;
-            (_rtc, _platform) = (rtc, local ?? new NativePlatform(room, new ServerLogin(http!), key.Native, links));
-            _store = options.ModulesFolder is { } folder ? new ModuleStore(folder) : null;
-        }
-
         var randomSeed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
         _platform.ClientCore = CreateCore(_platform, playerKey, options.Name, joining, randomSeed);
         ClientCore.LinkWithStrangers = options.LinkWithStrangers;
@@ -86,15 +74,13 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         ClientCore.Modules.Start(game);
         ClientCore.IceServersReceived += _platform.UseIce;
         ClientCore.Cache.Settled = Settled;
-        ClientCore.Cache.PredictionFailed = OnPredictionFailed;
+        ClientCore.Cache.PredictionFailed = log.OnPredictionFailed;
         ClientCore.RefusedByServer += refusal => NoticeReceived?.Invoke(refusal.Text);
         ClientCore.Announced += text => NoticeReceived?.Invoke(text);
         ClientCore.ChatReceived += (speaker, text) => Said?.Invoke(speaker, text);
         Timeline.Played += (value, isCancelled) => _events.Enqueue((value, isCancelled));
-        ClientCore.Rollback?.Replica.Differed = Console.Error.WriteLine;
-        Prediction.Limited += Console.Error.WriteLine;
-        if (!OperatingSystem.IsBrowser())
-            LoadKernels();
+        ClientCore.Rollback?.Replica.Differed = log.Write;
+        Prediction.Limited += log.Write;
         var period = TimeSpan.FromSeconds(IdleCheckSeconds);
         _idleTimer = time.CreateTimer(_ => CheckIdle(), null, period, period);
     }
@@ -116,9 +102,9 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
 
     /// <summary>
     /// Why a direct link, or UDP to the server, last failed to open; null if none has. The game then plays through the
-    /// WebSocket. The first problem is also written to standard error. A browser has it only in its console.
+    /// WebSocket. The first problem is also written to the log. A browser has it only in its console.
     /// </summary>
-    public string? LinkProblem { get; private set; }
+    public string? LinkProblem => _log.LinkProblem;
 
     /// <summary>
     /// The error of the last write to <see cref="GameClientOptions.ModulesFolder"/>, or null if it succeeded.
@@ -158,9 +144,11 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         CancellationToken cancellationToken
     )
     {
-        var client = new GameClient(local, game, http: null, new(key), key.PublicKey, seed, room, options, time);
+        var (own, log) = (new NativeKey(key), new ClientLog(options.Log));
+        var client = new GameClient(local, game, http: null, own, key.PublicKey, seed, room, options, time, log);
         try
         {
+            await client.LoadAsync(options, cancellationToken);
             await client.EnterAsync(onProgress: null, cancellationToken);
             return client;
         }
@@ -184,11 +172,13 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         var hasAccounts = game.AccountRules is not null;
         if (options.Token is not null && !hasAccounts)
             throw new ArgumentException("A token needs new AccountsModule() in the game's Modules.", nameof(options));
-        var key = earlierKey ?? await PlayerKey.LoadAsync(options.KeyFile, cancellationToken);
+        var environment = ClientEnvironment.Current;
+        var key = earlierKey ?? await environment.LoadKeyAsync(options.KeyFile, cancellationToken);
         var http = ServerLogin.CreateHttpClient(server);
+        IGameClientPlatform? platform = null;
         GameClient? client = null;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(JoinTimeoutMs);
+        environment.CancelAfter(limit, JoinTimeoutMs);
         try
         {
             var login = new ServerLogin(http);
@@ -201,34 +191,19 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
                 : key.PublicKey;
             // Only the game's own timeout ends a search for a match.
             if (options.Room?.Source == RoomChoice.RoomSource.Match)
-                limit.CancelAfter(Timeout.Infinite);
+                environment.CancelAfter(limit, Timeout.Infinite);
             var room = await ServerLogin.AwaitMoveAsync(
                 () => login.ChooseRoomAsync(key, game, options, limit.Token),
                 limit.Token
             );
             // Compiling or downloading a kernel may take longer.
-            limit.CancelAfter(Timeout.Infinite);
-            client = new GameClient(
-                local: null,
-                game,
-                http,
-                key,
-                playerKey,
-                seed,
-                room,
-                options,
-                time ?? TimeProvider.System
-            );
-            if (OperatingSystem.IsBrowser())
-            {
-                await ((BlazorPlatform)client._platform).LoadAsync(
-                    http.BaseAddress!,
-                    () => (long)client.NowMs,
-                    limit.Token
-                );
-            }
-            limit.CancelAfter(JoinTimeoutMs);
-            await client.EnterAsync(() => limit.CancelAfter(JoinTimeoutMs), limit.Token);
+            environment.CancelAfter(limit, Timeout.Infinite);
+            var log = new ClientLog(options.Log);
+            platform = await environment.OpenAsync(new ServerLogin(http), room, key, options, log);
+            client = new(platform, game, http, key, playerKey, seed, room, options, time ?? environment.Time, log);
+            await client.LoadAsync(options, limit.Token);
+            environment.CancelAfter(limit, JoinTimeoutMs);
+            await client.EnterAsync(() => environment.CancelAfter(limit, JoinTimeoutMs), limit.Token);
             return client;
         }
         // A running match has rejected the player. The next search avoids such matches.
@@ -244,8 +219,8 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         }
         catch (Exception e)
         {
-            if (client is not null)
-                await client.DisposeAsync();
+            if (((IAsyncDisposable?)client ?? platform) is { } opened)
+                await opened.DisposeAsync();
             http.Dispose();
             key.Dispose();
             if (ServerLogin.ExplainOutage(server, e, cancellationToken) is { } outage)
@@ -336,7 +311,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
 
     /// <summary>
     /// Raised with a module's name when its client part throws. The client keeps running. Without a handler, the
-    /// exception is written to standard error.
+    /// exception is written to the log.
     /// </summary>
     public event Action<string, Exception>? ModuleFailed;
 
@@ -388,33 +363,19 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     /// <summary>
     /// Leaves the world, so that other players no longer see this one. Unanswered calls are cancelled.
     /// </summary>
-    public async ValueTask DisposeAsync()
-    {
-        if (HasLeft)
-            return;
-        HasLeft = true;
-        _idleTimer.Dispose();
-        await _platform.LeaveAsync((long)NowMs);
-        await _platform.DisposeAsync();
-        _rtc?.Dispose();
-        _key.Dispose();
-        _http?.Dispose();
-        foreach (var call in _calls.Values)
-            call.TrySetCanceled();
-        _calls.Clear();
-    }
+    public ValueTask DisposeAsync() => new(CloseAsync(leaves: true));
 
     /// <summary>
     /// A blocking <see cref="DisposeAsync"/>, for programs whose window must stay on the main thread. A browser cannot
     /// block, so there it returns while the client is still leaving.
     /// </summary>
-    public void Dispose()
-    {
-        if (OperatingSystem.IsBrowser())
-            _ = DisposeAsync().AsTask();
-        else
-            Task.Run(() => DisposeAsync().AsTask()).GetAwaiter().GetResult();
-    }
+    public void Dispose() => Close(leaves: true);
+
+    /// <summary>
+    /// Like <see cref="Dispose"/>, but the player does not leave. As after a lost connection, its seat waits for a
+    /// client with the same key that joins the same <c>Room</c>.
+    /// </summary>
+    public void Disconnect() => Close(leaves: false);
 
     protected override void Flush() => _platform.Flush();
 
@@ -441,22 +402,41 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
             new(id, name, at.X / 256, at.Y / 256, at.Z / 256, state.ToArray());
     }
 
-    private RtcEndpoint? OpenRtc(Uri server)
+    private void Close(bool leaves)
     {
-        try
-        {
-            return new RtcEndpoint(new RtcEndpointOptions { IncludeLoopback = server.IsLoopback });
-        }
-        catch (RtcException e)
-        {
-            OnLinkProblem($"No UDP, so everything takes the WebSocket: {e.Message}.");
-            return null;
-        }
+        if (ClientEnvironment.Current.IsBrowser)
+            _ = CloseAsync(leaves);
+        else
+            Task.Run(() => CloseAsync(leaves)).GetAwaiter().GetResult();
     }
+
+    private async Task CloseAsync(bool leaves)
+    {
+        if (HasLeft)
+            return;
+        HasLeft = true;
+        _idleTimer.Dispose();
+        if (leaves)
+            await _platform.LeaveAsync((long)NowMs);
+        await _platform.DisposeAsync();
+        _key.Dispose();
+        _http?.Dispose();
+        foreach (var call in _calls.Values)
+            call.TrySetCanceled();
+        _calls.Clear();
+    }
+
+    private async Task LoadAsync(GameClientOptions options, CancellationToken cancel) =>
+        _store = await ClientEnvironment.Current.LoadAsync(
+            ClientCore,
+            _http?.BaseAddress,
+            options,
+            () => (long)NowMs,
+            cancel
+        );
 
     private async Task EnterAsync(Action? onProgress, CancellationToken cancel)
     {
-        _store?.Attach(ClientCore, (long)NowMs);
         await _platform.ConnectAsync((long)NowMs, cancel);
         var receivedBytes = 0L;
         while (true)
@@ -479,7 +459,7 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
             if (ClientCore.Stats.PartBytesIn > receivedBytes)
                 onProgress?.Invoke();
             receivedBytes = ClientCore.Stats.PartBytesIn;
-            await Task.Delay(JoinPollMs, cancel);
+            await ClientEnvironment.Current.DelayAsync(JoinPollMs, cancel);
         }
     }
 
@@ -501,25 +481,12 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
         }
     }
 
-    private void OnLinkProblem(string problem)
-    {
-        if (LinkProblem is null)
-            Console.Error.WriteLine(problem);
-        LinkProblem = problem;
-    }
-
     private void OnModuleFailed(string module, Exception exception)
     {
         if (ModuleFailed is { } handler)
             handler(module, exception);
         else
-            Console.Error.WriteLine($"The module {module} failed: {exception}");
-    }
-
-    private void OnPredictionFailed(string rule, Exception exception)
-    {
-        if (_failedRules.Add(rule))
-            Console.Error.WriteLine($"The prediction of {rule} failed: {exception}");
+            _log.Write($"The module {module} failed: {exception}");
     }
 
     private void Settled(CallResult result)

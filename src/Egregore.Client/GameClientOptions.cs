@@ -60,4 +60,13 @@ public sealed record GameClientOptions
     /// error that names the limit.
     /// </summary>
     public ClientCacheOptions Cache { get; init; } = new();
+
+    /// <summary>
+    /// Gets what the developer should know, such as a desync or a link that does not open, on the client's thread.
+    /// Default: standard error.
+    /// </summary>
+    public Action<string> Log { get; init; } = static text => Console.Error.WriteLine(text);
+
+    /// <summary>A spectator has no neighbours.</summary>
+    internal bool HasLinks => Direct && !Spectate;
 }

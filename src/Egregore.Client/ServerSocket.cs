@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.WebSockets;
 using Egregore.Client.Core;
+using Egregore.Client.Environments;
 using Egregore.Client.Internal;
 using Egregore.Protocol;
 
@@ -40,17 +41,18 @@ internal sealed class ServerSocket(string room, ServerLogin login, PlayerKey key
     // A join is not retried, and two lost packets of a TCP handshake already take three seconds.
     private const int FirstConnectMsMax = 10_000;
 
+    private readonly ClientEnvironment _environment = ClientEnvironment.Current;
     private readonly ConcurrentQueue<byte[]> _received = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly MemoryStream _outgoing = new();
-    private ClientWebSocket? _socket;
+    private WebSocket? _socket;
     private Task _receiving = Task.CompletedTask;
     private Task _sending = Task.CompletedTask;
     private byte[] _sendBuffer = new byte[4096];
     private readonly byte[] _batch = new byte[EnvelopeCodec.SizeMax(BatchBytesMax)];
     private volatile bool _closed;
     private bool _opened;
-    private Task<(ClientWebSocket Socket, string Ticket)>? _reconnecting;
+    private Task<(WebSocket Socket, string Ticket)>? _reconnecting;
     private long _retryAtMs;
     private int _retryMs = RetryMaxMs;
     private Handoff? _next;
@@ -154,7 +156,7 @@ internal sealed class ServerSocket(string room, ServerLogin login, PlayerKey key
                 _ => null,
             };
 
-    private async Task<(ClientWebSocket Socket, string Ticket)> OpenAsync(CancellationToken cancel)
+    private async Task<(WebSocket Socket, string Ticket)> OpenAsync(CancellationToken cancel)
     {
         // Without a ticket, the client finds the zone as it does on joining.
         var next = _next is { Ticket.Length: > 0 } ? _next : null;
@@ -162,7 +164,7 @@ internal sealed class ServerSocket(string room, ServerLogin login, PlayerKey key
         var socketUri = next is null ? await login.FindAsync(_path, cancel) : login.Turn(next.Node, _path);
         // The node may hang, so a reconnect needs a timeout. The first login uses its caller's timeout.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(LoginMsMax);
+        _environment.CancelAfter(limit, LoginMsMax);
         var ticket = next?.Ticket ?? await login.LogInAsync(key, _socket is null ? cancel : limit.Token);
         if (next is null || _spare?.TryClaim(next) is not { } spare)
             return (await DialOrExplainAsync(socketUri, cancel), ticket);
@@ -170,7 +172,7 @@ internal sealed class ServerSocket(string room, ServerLogin login, PlayerKey key
         return (await spare, ticket);
     }
 
-    private async Task<ClientWebSocket> DialOrExplainAsync(Uri socketUri, CancellationToken cancel)
+    private async Task<WebSocket> DialOrExplainAsync(Uri socketUri, CancellationToken cancel)
     {
         try
         {
@@ -182,7 +184,7 @@ internal sealed class ServerSocket(string room, ServerLogin login, PlayerKey key
             when (!cancel.IsCancellationRequested
                 && (
                     e is WebSocketException { WebSocketErrorCode: WebSocketError.NotAWebSocket }
-                    || (e is WebSocketException && OperatingSystem.IsBrowser())
+                    || (e is WebSocketException && _environment.IsBrowser)
                     || (_socket is null && e is WebSocketException or OperationCanceledException)
                 )
             )
@@ -191,22 +193,18 @@ internal sealed class ServerSocket(string room, ServerLogin login, PlayerKey key
         }
     }
 
-    private async Task<ClientWebSocket> DialAsync(Handoff next) =>
+    private async Task<WebSocket> DialAsync(Handoff next) =>
         await DialAsync(login.SocketAt(next.Node, next.Path), _stop.Token).ConfigureAwait(false);
 
-    private async Task<ClientWebSocket> DialAsync(Uri socketUri, CancellationToken cancel)
+    private async Task<WebSocket> DialAsync(Uri socketUri, CancellationToken cancel)
     {
-        var socket = new ClientWebSocket();
-        if (!OperatingSystem.IsBrowser())
-            socket.Options.KeepAliveInterval = TimeSpan.Zero;
         // A server that hangs still accepts connections.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(_socket is null ? FirstConnectMsMax : ConnectMsMax);
-        await socket.ConnectAsync(socketUri, limit.Token).ConfigureAwait(false);
-        return socket;
+        _environment.CancelAfter(limit, _socket is null ? FirstConnectMsMax : ConnectMsMax);
+        return await _environment.DialAsync(socketUri, limit.Token).ConfigureAwait(false);
     }
 
-    private void OnSocketOpened((ClientWebSocket Socket, string Ticket) opened, long nowMs)
+    private void OnSocketOpened((WebSocket Socket, string Ticket) opened, long nowMs)
     {
         _socket?.Dispose();
         _socket = opened.Socket;
@@ -251,7 +249,7 @@ internal sealed class ServerSocket(string room, ServerLogin login, PlayerKey key
     /// </summary>
     public async Task LeaveAsync(long nowMs)
     {
-        _stop.CancelAfter(GoodbyeMsMax);
+        _environment.CancelAfter(_stop, GoodbyeMsMax);
         await _sending;
         ClientCore.Leave(nowMs);
         Flush();
@@ -271,7 +269,7 @@ internal sealed class ServerSocket(string room, ServerLogin login, PlayerKey key
     }
 
     /// <summary>Sends the queued messages in as few batches as possible.</summary>
-    private async Task SendAsync(ClientWebSocket socket, int length)
+    private async Task SendAsync(WebSocket socket, int length)
     {
         try
         {
@@ -304,7 +302,7 @@ internal sealed class ServerSocket(string room, ServerLogin login, PlayerKey key
 
     private int SizeAt(int at) => BinaryPrimitives.ReadInt32LittleEndian(_sendBuffer.AsSpan(at));
 
-    private async Task ReceiveAsync(ClientWebSocket socket)
+    private async Task ReceiveAsync(WebSocket socket)
     {
         var buffer = new byte[MessageBytesMax];
         try
@@ -341,7 +339,7 @@ internal sealed class ServerSocket(string room, ServerLogin login, PlayerKey key
     }
 
     /// <summary>Ignores a socket that was replaced, because its end does not affect the current one.</summary>
-    private void OnSocketEnded(ClientWebSocket socket)
+    private void OnSocketEnded(WebSocket socket)
     {
         if (socket == _socket)
             _closed = true;

@@ -7,7 +7,7 @@ namespace Egregore.Client;
 /// <param name="next">The zone that the server has announced.</param>
 /// <param name="opening">The handshake.</param>
 /// <param name="openedMs">The time at which the handshake began.</param>
-internal sealed class SpareSocket(Handoff next, Task<ClientWebSocket> opening, long openedMs)
+internal sealed class SpareSocket(Handoff next, Task<WebSocket> opening, long openedMs)
 {
     // The next zone waits five seconds for a hello.
     private const int LifetimeMs = 3_500;
@@ -17,7 +17,7 @@ internal sealed class SpareSocket(Handoff next, Task<ClientWebSocket> opening, l
     /// <summary>
     /// Returns the socket if it leads to that zone and its handshake has not failed. The caller then owns it.
     /// </summary>
-    public Task<ClientWebSocket>? TryClaim(Handoff moved) =>
+    public Task<WebSocket>? TryClaim(Handoff moved) =>
         moved.Path == next.Path && moved.Node == next.Node && !opening.IsFaulted && !opening.IsCanceled
             ? opening
             : null;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Egregore.Client;
+using Egregore.Client.Environments;
 using Egregore.Protocol;
 using static Egregore.Client.RoomChoice;
 
@@ -62,7 +63,7 @@ public sealed class LocalRoom : IAsyncDisposable, IDisposable
         var store = options.Folder is null ? null : new FolderStore(options.Folder);
         try
         {
-            var key = PlayerKey.Load(InFolder(KeyFile));
+            var key = NativeKey.Load(InFolder(KeyFile));
             var save = SaveOf(options.Room, store, PeerId.FromPublicKey(key.PublicKey.Span));
             var host = new LocalRoomPlatform(newGame, name, save, options, key, clock, store);
             var joining = new GameClientOptions
@@ -134,7 +135,7 @@ public sealed class LocalRoom : IAsyncDisposable, IDisposable
     private static PeerId OwnerOf(string folder)
     {
         var path = Path.Combine(folder, KeyFile);
-        using var key = File.Exists(path) ? PlayerKey.Load(path) : null;
+        using var key = File.Exists(path) ? NativeKey.Load(path) : null;
         return key is null ? default : PeerId.FromPublicKey(key.PublicKey.Span);
     }
 }

@@ -89,8 +89,8 @@ internal sealed class Rapier
 
     private static ResidentKernel Open()
     {
-        if (OperatingSystem.IsBrowser())
-            return ResidentKernels.OpenInBrowser!(Path) ?? throw Missing();
+        if (ResidentKernels.OpenInBrowser is { } open)
+            return open(Path) ?? throw Missing();
         var instance = OpenNative() ?? throw Missing();
         return Type.GetType(InstanceType)!.GetMethod("Call")!.CreateDelegate<ResidentKernel>(instance);
     }

@@ -1,6 +1,4 @@
 using System.Buffers.Binary;
-using System.Runtime.InteropServices.JavaScript;
-using System.Runtime.Versioning;
 using System.Text;
 using Egregore.Client.Core;
 using Egregore.Protocol;
@@ -8,15 +6,11 @@ using Egregore.Protocol;
 namespace Egregore.Browser.Interop;
 
 /// <summary>
-/// Gives a client core the browser's RTCPeerConnection, WebCrypto, WebAssembly and storage. A subclass connects it to
+/// Gives a client core the browser's RTCPeerConnection, WebCrypto and WebAssembly. A subclass connects it to
 /// the server. This folder is compiled into both Egregore.Browser and Egregore.Client.
 /// </summary>
-[SupportedOSPlatform("browser")]
-internal abstract class BrowserPlatform : IClientPlatform
+internal abstract class BrowserPlatform(IBrowser browser) : IClientPlatform
 {
-    /// <summary>The name under which the functions that C# imports are registered.</summary>
-    public const string ImportModule = "egregore";
-
     /// <summary>Once the messages for all links have this size, they are sent before the frame ends.</summary>
     private const int LinksBytesMax = 64 * 1024;
 
@@ -34,6 +28,7 @@ internal abstract class BrowserPlatform : IClientPlatform
     private readonly Queue<(PeerId Peer, uint Connection)> _failed = new();
     private readonly HashSet<PeerId> _open = [];
     private readonly RecordWriter _toLinks = new();
+    private readonly DrainCall _drainLinks = browser.DrainLinks;
     private byte[] _buffer = new byte[256 * 1024];
     private bool _hasLinks = true;
 
@@ -48,17 +43,6 @@ internal abstract class BrowserPlatform : IClientPlatform
 
     public abstract void SendServer(ReadOnlySpan<byte> message);
 
-    /// <summary>Stores the state of a client module for this player.</summary>
-    public static void SaveModule(string module, ReadOnlyMemory<byte> state) =>
-        _ = Store.SaveAsync(KeyOf(module), state.ToArray());
-
-    /// <summary>Gives a client module the state that it has last saved.</summary>
-    public async Task RestoreModuleAsync(string module, Func<long> nowMs)
-    {
-        if (await Store.LoadAsync(KeyOf(module)) > 0)
-            ClientCore.Modules.Restore(module, Store.Take(KeyOf(module)), nowMs());
-    }
-
     public void SendLink(PeerId peer, LinkChannel channel, ReadOnlySpan<byte> message)
     {
         if (!_indexes.TryGetValue(peer, out var index))
@@ -71,15 +55,15 @@ internal abstract class BrowserPlatform : IClientPlatform
     protected void FlushLinks()
     {
         if (_toLinks.Packed.Length > 0)
-            Rtc.Send(_toLinks.Packed);
+            browser.SendToLinks(_toLinks.Packed);
         _toLinks.Clear();
     }
 
     public void Dial(PeerId peer, uint connection) =>
-        Track(peer, connection, _hasLinks ? Rtc.Offer(peer.ToString(), connection) : -1);
+        Track(peer, connection, _hasLinks ? browser.Offer(peer.ToString(), connection) : -1);
 
     public void RemoteSignal(PeerId peer, uint connection, SignalType type, string data, string mid) =>
-        Track(peer, connection, _hasLinks ? Rtc.Signal(peer.ToString(), connection, (int)type, data, mid) : -1);
+        Track(peer, connection, _hasLinks ? browser.Signal(peer.ToString(), connection, (int)type, data, mid) : -1);
 
     public void HangUp(PeerId peer)
     {
@@ -88,26 +72,26 @@ internal abstract class BrowserPlatform : IClientPlatform
         _links.Remove(index);
         _open.Remove(peer);
         FlushLinks();
-        Rtc.Close(index);
+        browser.CloseLink(index);
     }
 
     public void Sign(uint request, ReadOnlySpan<byte> bytes) =>
-        _ = FinishSignAsync(request, Crypto.SignAsync(bytes.ToArray()));
+        _ = FinishSignAsync(request, browser.SignAsync(bytes.ToArray()));
 
     public void Verify(
         uint request,
         ReadOnlySpan<byte> publicKey,
         ReadOnlySpan<byte> signature,
         ReadOnlySpan<byte> bytes
-    ) => _ = FinishVerifyAsync(request, Crypto.VerifyAsync(publicKey.ToArray(), signature.ToArray(), bytes.ToArray()));
+    ) => _ = FinishVerifyAsync(request, browser.VerifyAsync(publicKey.ToArray(), signature.ToArray(), bytes.ToArray()));
 
     public bool RunsKernels => true;
 
     public byte[]? RunKernel(ReadOnlyMemory<byte> kernel, ReadOnlySpan<byte> input, long fuelMax, int outputBytesMax)
     {
         if (!_kernels.TryGetValue(kernel, out var number))
-            _kernels[kernel] = number = Kernels.Load(kernel.ToArray());
-        return Kernels.Run(number, input.ToArray(), (int)fuelMax, outputBytesMax);
+            _kernels[kernel] = number = browser.LoadKernel(kernel.ToArray());
+        return browser.RunKernel(number, input.ToArray(), (int)fuelMax, outputBytesMax);
     }
 
     /// <summary>Sets the clock, and passes WebCrypto's answers to the client core.</summary>
@@ -141,37 +125,10 @@ internal abstract class BrowserPlatform : IClientPlatform
         }
     }
 
-    private static string KeyOf(string module) => "part/" + module;
+    private async Task FinishSignAsync(uint request, Task<byte[]> signing) => _signed.Enqueue((request, await signing));
 
-    private async Task FinishSignAsync(uint request, Task<string> signing)
-    {
-        var signature = Array.Empty<byte>();
-        try
-        {
-            signature = Convert.FromBase64String(await signing);
-        }
-        catch (Exception e) when (e is FormatException or JSException)
-        {
-            // An empty signature tells the client core that the key could not sign.
-        }
-
-        _signed.Enqueue((request, signature));
-    }
-
-    private async Task FinishVerifyAsync(uint request, Task<bool> verifying)
-    {
-        var valid = false;
-        try
-        {
-            valid = await verifying;
-        }
-        catch (JSException)
-        {
-            // A signature that cannot be verified counts as invalid.
-        }
-
-        _verified.Enqueue((request, valid));
-    }
+    private async Task FinishVerifyAsync(uint request, Task<bool> verifying) =>
+        _verified.Enqueue((request, await verifying));
 
     private void Track(PeerId peer, uint connection, int index)
     {
@@ -194,7 +151,7 @@ internal abstract class BrowserPlatform : IClientPlatform
 
     private void DrainLinks()
     {
-        var records = new RecordReader(Drain(Rtc.Drain));
+        var records = new RecordReader(Drain(_drainLinks));
         while (records.Next())
         {
             if (!_links.TryGetValue(records.Source, out var link))
@@ -202,10 +159,10 @@ internal abstract class BrowserPlatform : IClientPlatform
             var body = records.Body;
             switch (records.Type)
             {
-                case Rtc.Reliable or Rtc.Motion:
+                case LinkRecord.Reliable or LinkRecord.Motion:
                     ClientCore.ReceiveLink(link.Peer, body, NowMs);
                     break;
-                case Rtc.Signalled:
+                case LinkRecord.Signalled:
                     var midLength = body[5];
                     var mid = Encoding.UTF8.GetString(body.Slice(6, midLength));
                     var data = Encoding.UTF8.GetString(body[(6 + midLength)..]);
@@ -218,12 +175,12 @@ internal abstract class BrowserPlatform : IClientPlatform
                         NowMs
                     );
                     break;
-                case Rtc.StateChanged when body[0] == Rtc.StateOpen:
+                case LinkRecord.StateChanged when body[0] == LinkRecord.StateOpen:
                     if (!link.Peer.IsNone)
                         _open.Add(link.Peer);
                     ClientCore.LinkOpened(link.Peer, link.Connection, NowMs);
                     break;
-                case Rtc.StateChanged when body[0] is Rtc.StateFailed or Rtc.StateClosed:
+                case LinkRecord.StateChanged when body[0] is LinkRecord.StateFailed or LinkRecord.StateClosed:
                     _links.Remove(records.Source);
                     _open.Remove(link.Peer);
                     if (_indexes.TryGetValue(link.Peer, out var index) && index == records.Source)
@@ -232,6 +189,19 @@ internal abstract class BrowserPlatform : IClientPlatform
                     break;
             }
         }
+    }
+
+    /// <summary>The types of the records of web/src/interop/rtc.ts, and the states of its links.</summary>
+    private static class LinkRecord
+    {
+        public const byte Reliable = 0;
+        public const byte Motion = 1;
+        public const byte Signalled = 16;
+        public const byte StateChanged = 17;
+
+        public const byte StateOpen = 1;
+        public const byte StateFailed = 3;
+        public const byte StateClosed = 4;
     }
 
     protected delegate int DrainCall(Span<byte> destination);

@@ -10,16 +10,16 @@ internal static partial class Crypto
     /// <summary>
     /// The public key as an uncompressed point. On an account's additional device, it includes a certificate.
     /// </summary>
-    [JSImport("cryptoPublicKey", BrowserPlatform.ImportModule)]
+    [JSImport("cryptoPublicKey", JsImports.Module)]
     public static partial byte[] PublicKey();
 
     /// <summary>The signature in base64, 64 bytes r||s.</summary>
-    [JSImport("cryptoSign", BrowserPlatform.ImportModule)]
+    [JSImport("cryptoSign", JsImports.Module)]
     public static partial Task<string> SignAsync(byte[] bytes);
 
-    [JSImport("cryptoVerify", BrowserPlatform.ImportModule)]
+    [JSImport("cryptoVerify", JsImports.Module)]
     public static partial Task<bool> VerifyAsync(byte[] publicKey, byte[] signature, byte[] bytes);
 
-    [JSImport("cryptoRandom", BrowserPlatform.ImportModule)]
+    [JSImport("cryptoRandom", JsImports.Module)]
     public static partial byte[] Random(int count);
 }

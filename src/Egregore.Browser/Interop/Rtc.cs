@@ -7,20 +7,11 @@ namespace Egregore.Browser.Interop;
 [SupportedOSPlatform("browser")]
 internal static partial class Rtc
 {
-    public const byte Reliable = 0;
-    public const byte Motion = 1;
-    public const byte Signalled = 16;
-    public const byte StateChanged = 17;
-
-    public const byte StateOpen = 1;
-    public const byte StateFailed = 3;
-    public const byte StateClosed = 4;
-
     /// <summary>
     /// Sets the ICE servers for new links, separated by line feeds, and the login for the TURN servers among them. A
     /// STUN port other than 0 adds the host of the WebSocket. Relay-only mode cannot be turned off again.
     /// </summary>
-    [JSImport("rtcConfigure", BrowserPlatform.ImportModule)]
+    [JSImport("rtcConfigure", JsImports.Module)]
     public static partial void Configure(
         string urls,
         string turnUsername,
@@ -32,21 +23,21 @@ internal static partial class Rtc
     /// <summary>
     /// Starts a connection, and returns the link's index; -1 if there are too many links or no WebRTC.
     /// </summary>
-    [JSImport("rtcOffer", BrowserPlatform.ImportModule)]
+    [JSImport("rtcOffer", JsImports.Module)]
     public static partial int Offer(string peer, double connection);
 
     /// <summary>Applies a description or a candidate, and returns the link's index; -1 if it was ignored.</summary>
-    [JSImport("rtcSignal", BrowserPlatform.ImportModule)]
+    [JSImport("rtcSignal", JsImports.Module)]
     public static partial int Signal(string peer, double connection, int type, string data, string mid);
 
     /// <summary>Sends records, each with a link and a channel, as <see cref="RecordWriter"/> packs them.</summary>
-    [JSImport("rtcSend", BrowserPlatform.ImportModule)]
+    [JSImport("rtcSend", JsImports.Module)]
     public static partial void Send([JSMarshalAs<JSType.MemoryView>] Span<byte> packed);
 
-    [JSImport("rtcClose", BrowserPlatform.ImportModule)]
+    [JSImport("rtcClose", JsImports.Module)]
     public static partial void Close(int index);
 
     /// <summary>See <see cref="RecordReader"/>.</summary>
-    [JSImport("rtcDrain", BrowserPlatform.ImportModule)]
+    [JSImport("rtcDrain", JsImports.Module)]
     public static partial int Drain([JSMarshalAs<JSType.MemoryView>] Span<byte> destination);
 }

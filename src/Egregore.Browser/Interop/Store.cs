@@ -8,14 +8,14 @@ namespace Egregore.Browser.Interop;
 internal static partial class Store
 {
     /// <summary>Loads a value for <see cref="Take"/>, and returns its length; -1 if there is none.</summary>
-    [JSImport("storeLoad", BrowserPlatform.ImportModule)]
+    [JSImport("storeLoad", JsImports.Module)]
     public static partial Task<int> LoadAsync(string key);
 
     /// <summary>Returns the loaded value, once.</summary>
-    [JSImport("storeTake", BrowserPlatform.ImportModule)]
+    [JSImport("storeTake", JsImports.Module)]
     public static partial byte[] Take(string key);
 
     /// <summary>Stores a value. Returns false if it lasts only as long as this page.</summary>
-    [JSImport("storeSave", BrowserPlatform.ImportModule)]
+    [JSImport("storeSave", JsImports.Module)]
     public static partial Task<bool> SaveAsync(string key, byte[] bytes);
 }

@@ -1,4 +1,5 @@
 using Egregore.Client.Core;
+using Egregore.Client.Environments;
 using Egregore.Protocol;
 using Egregore.WebRtc;
 
@@ -15,7 +16,7 @@ namespace Egregore.Client.Internal;
 public sealed class NativePlatform(string room, ServerLogin login, EcdsaP256 key, DirectLinks? links)
     : IGameClientPlatform
 {
-    private readonly ServerSocket _socket = new(room, login, new PlayerKey(key));
+    private readonly ServerSocket _socket = new(room, login, new NativeKey(key));
     private readonly Queue<(PeerId Peer, uint Connection)> _refusedDials = new();
     private readonly Queue<(uint Request, byte[] Signature)> _signed = new();
     private readonly Queue<(uint Request, bool Valid)> _verified = new();
@@ -33,6 +34,9 @@ public sealed class NativePlatform(string room, ServerLogin login, EcdsaP256 key
     int IGameClientPlatform.DirectLinkCount => links?.OpenCount ?? 0;
 
     public DirectLinks? Links => links;
+
+    /// <summary>The links' sockets, if no other client shares them. They close with this platform.</summary>
+    internal RtcEndpoint? OwnEndpoint { get; init; }
 
     /// <summary>Passes the ICE servers that the server announced to the direct links.</summary>
     public void UseIce(IceServers servers)
@@ -113,5 +117,6 @@ public sealed class NativePlatform(string room, ServerLogin login, EcdsaP256 key
         links?.Dispose();
         await _socket.DisposeAsync();
         _keys.Dispose();
+        OwnEndpoint?.Dispose();
     }
 }

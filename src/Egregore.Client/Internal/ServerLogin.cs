@@ -1,9 +1,9 @@
 using System.Buffers.Text;
 using System.Net;
-using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Egregore.Client.Environments;
 using Egregore.Protocol;
 using RoomSource = Egregore.Client.RoomChoice.RoomSource;
 
@@ -25,10 +25,12 @@ public sealed class ServerLogin(HttpClient http)
     private const int MoveRetryMs = 250;
     private const int MoveAttemptsMax = 40;
     private const int ClosedPortAttemptsMax = 3;
-    private const int TimeoutMs = 20_000;
 
     private Uri _node = Folder(http.BaseAddress!);
     private Uri[] _nodes = [Folder(http.BaseAddress!)];
+
+    /// <summary>The address that the program has given, with a final slash.</summary>
+    internal Uri Server => http.BaseAddress!;
 
     /// <summary>The host name of the current node, or its IP address in URL form.</summary>
     private string Host => _node.HostNameType == UriHostNameType.Dns ? _node.IdnHost : _node.Host;
@@ -40,8 +42,12 @@ public sealed class ServerLogin(HttpClient http)
     /// <summary>
     /// Creates an HTTP client for a server. A request times out after 20 s, and waits up to 10 s for a rate limit.
     /// </summary>
-    public static HttpClient CreateHttpClient(Uri server) =>
-        new(new RetryAfterHandler()) { BaseAddress = Folder(server), Timeout = TimeSpan.FromMilliseconds(TimeoutMs) };
+    public static HttpClient CreateHttpClient(Uri server)
+    {
+        var http = ClientEnvironment.Current.CreateHttpClient();
+        http.BaseAddress = Folder(server);
+        return http;
+    }
 
     /// <summary>
     /// Asks all known nodes where a world runs, and uses the first answer. Later tickets come from that node.
@@ -93,7 +99,7 @@ public sealed class ServerLogin(HttpClient http)
                     attemptsMax = MoveAttemptsMax;
                 if (attempt >= attemptsMax)
                     throw;
-                await Task.Delay(MoveRetryMs, cancel);
+                await ClientEnvironment.Current.DelayAsync(MoveRetryMs, cancel);
             }
         }
 
@@ -156,7 +162,7 @@ public sealed class ServerLogin(HttpClient http)
     }
 
     /// <exception cref="HttpRequestException">The server is unreachable or refuses; the message says why.</exception>
-    public Task<string> TicketAsync(EcdsaP256 key, CancellationToken cancel) => LogInAsync(new PlayerKey(key), cancel);
+    public Task<string> TicketAsync(EcdsaP256 key, CancellationToken cancel) => LogInAsync(new NativeKey(key), cancel);
 
     /// <inheritdoc cref="TicketAsync"/>
     internal async Task<string> LogInAsync(PlayerKey key, CancellationToken cancel)
@@ -276,7 +282,7 @@ public sealed class ServerLogin(HttpClient http)
             }
             catch (Exception e) when (IsOutage(e) && !cancel.IsCancellationRequested && ++failures <= RetriesMax)
             {
-                await Task.Delay(RetryMs, cancel);
+                await ClientEnvironment.Current.DelayAsync(RetryMs, cancel);
             }
         }
 
@@ -313,7 +319,7 @@ public sealed class ServerLogin(HttpClient http)
     /// <summary>Starts a private room from a slot, or else from a file, and returns its code.</summary>
     private async Task<string> LoadAsync(PlayerKey key, int? slot, ReadOnlyMemory<byte> file, CancellationToken cancel)
     {
-        using var body = new ReadOnlyMemoryContent(slot is null ? file : default);
+        using var body = new ByteArrayContent(slot is null ? file.ToArray() : []);
         using var reply = await SendAsPlayerAsync(
             key,
             slot is null ? "api/saves/load" : $"api/saves/load?slot={slot}",
@@ -359,7 +365,9 @@ public sealed class ServerLogin(HttpClient http)
         CancellationToken cancel
     )
     {
-        using var reply = await http.PostAsJsonAsync(new Uri(_node, path), request, requestType, cancel);
+        using var body = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(request, requestType));
+        body.Headers.ContentType = new("application/json");
+        using var reply = await http.PostAsync(new Uri(_node, path), body, cancel);
         return await ReadAsync(reply, replyType, cancel);
     }
 
@@ -373,7 +381,8 @@ public sealed class ServerLogin(HttpClient http)
             throw await FailureAsync(reply, cancel);
         try
         {
-            return await reply.Content.ReadFromJsonAsync(replyType, cancel) ?? throw new JsonException();
+            return JsonSerializer.Deserialize(await reply.Content.ReadAsByteArrayAsync(cancel), replyType)
+                ?? throw new JsonException();
         }
         catch (JsonException e)
         {
@@ -392,7 +401,8 @@ public sealed class ServerLogin(HttpClient http)
     {
         try
         {
-            var problem = await reply.Content.ReadFromJsonAsync(LoginJson.Default.ProblemReply, cancel);
+            var body = await reply.Content.ReadAsByteArrayAsync(cancel);
+            var problem = JsonSerializer.Deserialize(body, LoginJson.Default.ProblemReply);
             if ((problem?.Detail ?? problem?.Title) is { } reason)
                 return new HttpRequestException(reason, null, reply.StatusCode);
         }

@@ -54,7 +54,7 @@ export function kernelOpen(path: string): number {
 }
 
 /** Calls a kernel's lasting instance. Returns the output's length, or -1 if the call fails. */
-export function kernelCall(index: number, input: SpanView, output: ByteView, fuel: number): number {
+export function kernelCall(index: number, input: SpanView | Uint8Array, output: ByteView, fuel: number): number {
   const kernel = resident[index]!;
   const answer = run(() => (kernel.exports ??= instantiate(kernel.module)), input, fuel, output.byteLength);
   if (answer) output.set(answer);
