@@ -22,7 +22,9 @@ internal sealed class Session
     private ulong _lastCall;
     private int _requests;
 
-    /// <summary>Windows would look for Wasmtime beside the program only, and Unity keeps plugins elsewhere.</summary>
+    /// <summary>
+    /// Windows would look for Wasmtime beside the program only, and an engine keeps its libraries elsewhere.
+    /// </summary>
     static Session()
     {
         if (!OperatingSystem.IsWindows())

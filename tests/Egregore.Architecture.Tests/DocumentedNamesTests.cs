@@ -49,6 +49,7 @@ public sealed partial class DocumentedNamesTests
         "HasX",
         "MyShooter",
         "NonBacktracking",
+        "NSLocalNetworkUsageDescription",
         "PascalCase",
         "PrivateNetwork",
         "RestrictNamespaces",

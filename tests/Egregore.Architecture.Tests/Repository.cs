@@ -16,6 +16,7 @@ internal static class Repository
             .SelectMany(folder => Directory.EnumerateFiles(folder, "*.csproj", SearchOption.AllDirectories))
             .Where(path =>
                 !path.Contains("/obj/", StringComparison.Ordinal)
+                && !path.Contains("/bin/", StringComparison.Ordinal)
                 && !path.Contains("/node_modules/", StringComparison.Ordinal)
             )
             .Order(StringComparer.Ordinal);

@@ -17,44 +17,34 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
 
     [Fact]
     [Trait("Suite", "Soak")]
-    public async Task C_Mono_and_a_browser_play_in_one_room_over_direct_links()
+    public async Task C_and_a_browser_play_in_one_room_over_a_direct_link()
     {
         var export = await games.ExportAsync("CoinRush", "c");
         // Pins the measured size. docs/internals/bench.md has the aim.
         Assert.InRange(new FileInfo(Path.Combine(export, Library)).Length, 1, 11_800_000);
         var inC = await games.BuildCAsync(export, "samples/CoinRush.C/main.c");
-        var inMono = await games.BuildMonoAsync("CoinRush", "MonoPlayer", "**/*.cs");
         using var server = await games.ServeAsync("CoinRush");
         await using var ada = await browser.VisitAsync($"{server.Address}/?name=Ada&room=blue");
-        using var mo = games.Start("mono", [inMono, server.Address, "Mo", "blue"]);
-        await mo.WaitForOutputAsync("Mo has scored.");
         using var cy = games.Start(inC, [server.Address, "Cy", "blue"]);
 
-        // Together, these are all three links.
-        await cy.WaitForOutputAsync("3 players, 2 direct links");
-        await mo.WaitForOutputAsync("3 players, 2 direct links");
-        await ada.UntilAsync($"(async () => {Players}.filter((p) => p.way === 'direct').length === 2)()");
+        await cy.WaitForOutputAsync("2 players, 1 direct links");
+        await ada.UntilAsync($"(async () => {Players}.filter((p) => p.way === 'direct').length === 1)()");
         await cy.WaitForOutputAsync("Took a coin.");
-        await mo.WaitForOutputAsync("Cy has scored.");
         await cy.WaitForOutputAsync("has won the round.");
-        await mo.WaitForOutputAsync("has won the round.");
 
         await server.KillAsync();
         await ada.UntilAsync(CoinRushPlayer.IsConnecting);
         await SeesMoveAsync(ada, "Cy", await XOfAsync(ada, "Cy"));
-        await SeesMoveAsync(ada, "Mo", await XOfAsync(ada, "Mo"));
         Assert.Empty(ada.Errors);
     }
 
     [Fact]
     [Trait("Suite", "Soak")]
-    public async Task C_and_Unity_clients_play_in_a_rollback_room()
+    public async Task A_C_client_plays_in_a_rollback_room()
     {
         var program = await games.BuildCAsync(await games.ExportAsync("Football", "c"), "tests/engines/football.c");
-        var inMono = await games.BuildMonoAsync("Football", "MonoSiren", "Runtime/**/*.cs");
         using var server = await games.ServeAsync("Football");
         await games.RunAsync(program, server.Address);
-        await games.RunAsync("mono", inMono, server.Address);
     }
 
     [Fact]
@@ -86,8 +76,8 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
 
         File.Delete(Path.Combine(export, "libwasmtime.so"));
         using var incomplete = games.Start(program, [server.Address]);
-        Assert.Equal(1, await incomplete.ExitAsync());
-        Assert.Contains("Wasmtime's native library is missing", incomplete.Output, StringComparison.Ordinal);
+        await incomplete.WaitForOutputAsync("This client plays on, but predicts nothing");
+        await incomplete.WaitForOutputAsync("Wasmtime's native library is missing");
     }
 
     [Theory]
@@ -107,20 +97,13 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     public async Task The_library_stays_loaded_when_a_program_closes_it() =>
         await games.RunAsync(await games.BuildCAsync(await games.ExportAsync("Pantry", "c"), "tests/engines/unload.c"));
 
-    [Theory]
-    [InlineData("c")]
-    [InlineData("unity")]
+    [Fact]
     [Trait("Suite", "Soak")]
-    public async Task Random_values_of_every_type_cross_the_boundary_unchanged(string target)
+    public async Task Random_values_of_every_type_cross_the_boundary_unchanged()
     {
-        string[] program =
-            target == "c"
-                ? [await games.BuildCAsync(await games.ExportAsync("Hoard", "c"), "tests/engines/hoard.c")]
-                : ["mono", await games.BuildMonoAsync("Hoard", "MonoHoard", "Runtime/**/*.cs")];
+        var program = await games.BuildCAsync(await games.ExportAsync("Hoard", "c"), "tests/engines/hoard.c");
         using var server = await games.ServeAsync("Hoard");
-        await TypeTests.AssertCopiesAsync(server.Address, () =>
-            games.RunAsync(program[0], [.. program[1..], server.Address])
-        );
+        await TypeTests.AssertCopiesAsync(server.Address, () => games.RunAsync(program, server.Address));
     }
 
     [Theory]
@@ -136,7 +119,7 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
 
     [Fact]
     [Trait("Suite", "Soak")]
-    public async Task The_code_in_the_guides_compiles()
+    public async Task The_code_in_the_guide_compiles()
     {
         await File.WriteAllTextAsync(games.PathOf("guide.c"), Guide.Block("c", guide: "engines"));
         await games.RunAsync(
@@ -147,23 +130,10 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
             await games.ExportAsync("CoinRush", "c"),
             "guide.c"
         );
-        var project = Directory.CreateDirectory(games.PathOf("MonoPlayer")).FullName;
-        await File.WriteAllTextAsync(Path.Combine(project, "Guide.cs"), Guide.Block("c#", guide: "unity"));
-        await games.BuildMonoAsync("CoinRush", "MonoPlayer", "**/*.cs");
-    }
-
-    [Fact]
-    [Trait("Suite", "Soak")]
-    public async Task The_Unity_bindings_work_under_Mono()
-    {
-        var program = await games.BuildMonoAsync("Pantry", "MonoBindings", "Runtime/**/*.cs");
-        using var server = await games.ServeAsync("Pantry");
-        await games.RunAsync("mono", program, server.Address);
     }
 
     [Theory]
     [InlineData("c")]
-    [InlineData("unity")]
     [InlineData("godot")]
     [Trait("Suite", "Soak")]
     public async Task An_export_has_the_predicted_rules_and_no_server_code(string target)

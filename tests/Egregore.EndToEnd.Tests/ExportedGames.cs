@@ -60,45 +60,6 @@ public sealed class ExportedGames : IAsyncLifetime, IDisposable
         return program;
     }
 
-    /// <summary>Compiles a program with a game's Unity package, for Unity's language version and API level.</summary>
-    public async Task<string> BuildMonoAsync(string game, string name, string sources)
-    {
-        var package = await ExportAsync(game, "unity");
-        return await BuildCSharpAsync(
-            name,
-            $"""
-            <PropertyGroup>
-              <TargetFramework>netstandard2.1</TargetFramework>
-              <LangVersion>9</LangVersion>
-              <AllowUnsafeBlocks>true</AllowUnsafeBlocks>
-            </PropertyGroup>
-            <ItemGroup>
-              <Compile Include="{package}/{sources};{Source("tests/engines/UnityEngine.cs")}" />
-              <None Include="{package}/Plugins/*/*.so" Link="%(Filename).so" CopyToOutputDirectory="Always" />
-            </ItemGroup>
-            """
-        );
-    }
-
-    /// <summary>Compiles a program of tests/engines, and returns its path.</summary>
-    public async Task<string> BuildCSharpAsync(string name, string settings)
-    {
-        var sources = Source("tests/engines");
-        Directory.CreateDirectory(PathOf(name));
-        await File.WriteAllTextAsync(
-            PathOf($"{name}/{name}.csproj"),
-            $"""
-            <Project Sdk="Microsoft.NET.Sdk">
-              <PropertyGroup><OutputType>Exe</OutputType><UseAppHost>false</UseAppHost></PropertyGroup>
-              <ItemGroup><Compile Include="{sources}/{name}.cs;{sources}/Check.cs" /></ItemGroup>
-              {settings}
-            </Project>
-            """
-        );
-        await RunAsync("dotnet", "build", name, "-o", $"{name}/bin");
-        return PathOf($"{name}/bin/{name}.dll");
-    }
-
     /// <summary>Runs a program, which must succeed without a warning.</summary>
     public async Task RunAsync(string program, params string[] arguments)
     {
@@ -114,7 +75,8 @@ public sealed class ExportedGames : IAsyncLifetime, IDisposable
     internal MakerCommand Start(string program, string[] arguments, string display = "") =>
         new(_maker.Folder, _maker.Folder, arguments, program, new() { ["DISPLAY"] = display });
 
-    internal Task<ServerProcess> ServeAsync(string game) => ServerProcess.StartAsync($"{OutputOf(game)}/{game}.dll");
+    internal Task<ServerProcess> ServeAsync(string game, params string[] options) =>
+        ServerProcess.StartAsync([$"{OutputOf(game)}/{game}.dll", .. options]);
 
     /// <summary>Serves an edited game of one file: for Release, from another folder, with other line endings.</summary>
     internal async Task<ServerProcess> ServeEditedAsync(string game, string before, string after)

@@ -55,7 +55,7 @@ internal sealed class Maker : IDisposable
     /// </summary>
     public static string Shared { get; } = OpenShared();
 
-    private static string SdkPackages =>
+    public static string SdkPackages =>
         Environment.GetEnvironmentVariable("NUGET_PACKAGES")
         ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget/packages");
 

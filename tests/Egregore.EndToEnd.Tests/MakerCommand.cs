@@ -51,6 +51,9 @@ internal sealed class MakerCommand : IDisposable
         _process.BeginErrorReadLine();
     }
 
+    /// <summary>The number of its process.</summary>
+    public int Id => _process.Id;
+
     /// <summary>The output so far.</summary>
     public string Output
     {

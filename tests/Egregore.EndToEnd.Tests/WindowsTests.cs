@@ -9,7 +9,8 @@ public sealed class WindowsTests(BrowserFixture browser) : IClassFixture<Browser
 {
     private const string Playing = "UDP, 2 links, playing";
 
-    private const string Play = """
+    /// <summary>Joins the room <c>blue</c> of Football, chases the ball, and counts the confirmed kicks.</summary>
+    internal const string Play = """
         async () => {
           window.world = await (await import('/egregore.js')).join({ room: 'blue', name: 'Ada', runtime: 'first' });
           window.kicks = 0;

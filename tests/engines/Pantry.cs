@@ -173,7 +173,7 @@ public sealed partial class EchoModule : Module
     {
         public override byte[] HandleRequest(ReadOnlySpan<byte> request)
         {
-            Host.Emit(request);
+            Context.Emit(request);
             return [.. request, .. request];
         }
     }

@@ -25,7 +25,12 @@ internal sealed class ExportCommand : Command
     };
     private readonly Option<string?> _runtime = new("--runtime")
     {
-        Description = "The native library's platform, such as osx-x64 [default: this machine's]",
+        Description = "For c and godot: the native library's platform, such as osx-x64 [default: this machine's]",
+    };
+    private readonly Option<bool> _allowDifferences = new("--allow-differences")
+    {
+        Description =
+            "For unity: accept members of .NET whose results differ there. A prediction that uses one desyncs",
     };
 
     public ExportCommand()
@@ -37,6 +42,7 @@ internal sealed class ExportCommand : Command
         Add(_for);
         Add(_out);
         Add(_runtime);
+        Add(_allowDifferences);
         SetAction(RunAsync);
     }
 
@@ -44,16 +50,14 @@ internal sealed class ExportCommand : Command
     {
         var game = GameLibrary.Load(GameLibrary.Find(result.GetValue(_game)));
         var (target, folder) = (result.GetValue(_for)!, result.GetValue(_out)!);
+        var runtime = result.GetValue(_runtime) ?? PortableRuntime();
         try
         {
             Claim(folder, target);
-            await ExportAsync(
-                new GameApi(game),
-                folder,
-                target,
-                result.GetValue(_runtime) ?? PortableRuntime(),
-                cancel
-            );
+            if (target == "unity")
+                await UnityPackage.ExportAsync(game, folder, result.GetValue(_allowDifferences), cancel);
+            else
+                await ExportNativeAsync(new GameApi(game), folder, target, runtime, cancel);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -73,7 +77,7 @@ internal sealed class ExportCommand : Command
         File.WriteAllText(marker, "`egregore export` overwrites the files in this folder.\n");
     }
 
-    private static async Task ExportAsync(
+    private static async Task ExportNativeAsync(
         GameApi api,
         string folder,
         string target,
@@ -83,12 +87,8 @@ internal sealed class ExportCommand : Command
     {
         if (target == "godot" && !runtime.EndsWith("64", StringComparison.Ordinal))
             throw new ArgumentException($"the Godot addon needs a 64-bit platform, not {runtime}");
-        var (files, below) = target switch
-        {
-            "unity" => (ExportTargets.Unity(api), $"Plugins/{runtime}/"),
-            "godot" => (ExportTargets.Godot(api), $"bin/{runtime}/"),
-            _ => (ExportTargets.C(api), ""),
-        };
+        var (files, below) =
+            target == "godot" ? (ExportTargets.Godot(api), $"bin/{runtime}/") : (ExportTargets.C(api), "");
         Console.WriteLine($"Compiling the client for {runtime}. The first time takes a minute or more.");
         foreach (var library in await NativeBuild.RunAsync(api, runtime, cancel))
         {

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 
 namespace Egregore.Cli.Export;
@@ -5,11 +6,10 @@ namespace Egregore.Cli.Export;
 /// <summary>Files to write, by relative path. They start as copies of engines/, which this assembly embeds.</summary>
 internal sealed class EngineFiles : Dictionary<string, byte[]>
 {
-    public static EngineFiles Of(string folder) => new EngineFiles().With(folder, "");
-
-    /// <summary>Adds the files of a folder of engines/, below a path that is empty or ends with a slash.</summary>
-    public EngineFiles With(string folder, string below)
+    /// <summary>The files of a folder of engines/.</summary>
+    public static EngineFiles Of(string folder)
     {
+        var files = new EngineFiles();
         var (assembly, prefix) = (typeof(EngineFiles).Assembly, $"engines/{folder}/");
         foreach (var resource in assembly.GetManifestResourceNames())
         {
@@ -18,13 +18,16 @@ internal sealed class EngineFiles : Dictionary<string, byte[]>
             if (!path.StartsWith(prefix, StringComparison.Ordinal))
                 continue;
             using var stream = assembly.GetManifestResourceStream(resource)!;
-            stream.ReadExactly(this[below + path[prefix.Length..]] = new byte[stream.Length]);
+            stream.ReadExactly(files[path[prefix.Length..]] = new byte[stream.Length]);
         }
 
-        return this;
+        return files;
     }
 
     public void AddSource(string path, string code) => this[path] = Encoding.UTF8.GetBytes(SourceText.Tidy(code));
+
+    /// <summary>Eight digits that change with the files' contents.</summary>
+    public string Hash() => Convert.ToHexStringLower(SHA256.HashData([.. Values.SelectMany(bytes => bytes)]), 0, 4);
 
     /// <summary>Skips unchanged files, so that builds and editors have nothing to do for them.</summary>
     public void WriteTo(string folder)

@@ -2,21 +2,13 @@ using static Egregore.Cli.Export.SourceText;
 
 namespace Egregore.Cli.Export;
 
-/// <summary>The files of each kind of export, except for the native library.</summary>
+/// <summary>The files of the exports for C and Godot, except for the native library.</summary>
 internal static class ExportTargets
 {
     public static EngineFiles C(GameApi api)
     {
         var (files, header) = (EngineFiles.Of("c"), new CHeader(api));
         files.AddSource(header.FileName, header.Write());
-        return files;
-    }
-
-    public static EngineFiles Unity(GameApi api)
-    {
-        var (files, source) = (EngineFiles.Of("unity").With("abi", "Runtime/Interop/"), new UnitySource(api));
-        files.AddSource("Runtime/Interop/Marshalling.g.cs", source.WriteMarshalling());
-        files.AddSource("Runtime/Game.g.cs", source.WriteBindings());
         return files;
     }
 

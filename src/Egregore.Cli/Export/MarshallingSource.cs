@@ -4,15 +4,12 @@ using static Egregore.Cli.Export.SourceText;
 
 namespace Egregore.Cli.Export;
 
-/// <summary>
-/// Writes the header's structs in C# 9, with conversions from and to managed types: the game's own inside the library,
-/// and generated ones in Unity.
-/// </summary>
-internal abstract class MarshallingSource(GameApi api)
+/// <summary>Writes the header's structs in C#, with conversions from and to the game's own types.</summary>
+internal static class MarshallingSource
 {
-    protected GameApi Api => api;
+    private const string BitCast = "System.Runtime.CompilerServices.Unsafe.BitCast";
 
-    public string WriteMarshalling()
+    public static string Write(GameApi api)
     {
         var structs = api.Types.OfType<StructType>().ToArray();
         var layouts = structs.Select(type => (Name: Native(type), type.Fields));
@@ -33,7 +30,7 @@ internal abstract class MarshallingSource(GameApi api)
             """;
     }
 
-    protected static string Native(ApiType type) =>
+    public static string Native(ApiType type) =>
         type switch
         {
             ScalarType scalar => scalar.C == "bool" ? "byte" : scalar.CSharp,
@@ -47,54 +44,70 @@ internal abstract class MarshallingSource(GameApi api)
         };
 
     /// <summary>The full name of the managed type.</summary>
-    protected abstract string Managed(ApiType type);
-
-    /// <summary>Whether the managed type can be null by itself.</summary>
-    protected abstract bool IsReference(ApiType type);
-
-    /// <summary>The name of a field in the managed type.</summary>
-    protected virtual string Member(string owner, ApiField field) => "@" + (field.Member?.Name ?? field.Name);
-
-    /// <summary>An expression that converts a managed value. It may use the variable <c>arena</c>.</summary>
-    protected virtual string ToNative(ApiType type, string value) =>
-        type switch
-        {
-            ScalarType { C: "bool" } or PeerType or PositionType => $"Write({value})",
-            EnumType => $"({Native(type)}){value}",
-            StringType => $"arena.Text({value})",
-            ListType { IsBytes: true } => $"arena.Bytes({value})",
-            ListType list => $"arena.List({value}, static (arena, item) => {ToNative(list.Item, "item")})",
-            OptionalType { Value: var inner } =>
-                $"{value} is null ? 0 : arena.Box({ToNative(inner, IsReference(inner) ? value : value + ".Value")})",
-            StructType record => $"{WriterOf(record)}(arena, {value})",
-            _ => value,
-        };
+    public static string Managed(ApiType type) => FullName(type.Clr);
 
     /// <summary>An expression that converts a native value.</summary>
-    protected virtual string ToManaged(ApiType type, string value) =>
+    public static string ToManaged(ApiType type, string value) =>
         type switch
         {
             ScalarType { C: "bool" } => $"{value} != 0",
             ScalarType => value,
             EnumType => $"({Managed(type)})({value})",
             StringType => $"{value}.ToText()",
-            ListType { IsBytes: true } => $"{value}.AsSpan<byte>().ToArray()",
-            ListType list => $"{value}.ToArray(static ({Native(list.Item)} item) => {ToManaged(list.Item, "item")})",
+            PeerType => $"{BitCast}<PeerId, {Managed(type)}>(Read({value}))",
+            ListType { Factory: { } factory } list => $"{FullName(factory)}.CreateRange({ToArray(list, value)})",
+            ListType list => ToArray(list, value),
             OptionalType { Value: var inner } =>
                 $"({value} == 0 ? default({Managed(type)}) : {Present(type, inner, $"(*({Native(inner)}*){value})")})",
             _ => $"Read({value})",
         };
 
-    /// <summary>An expression that makes a managed value of its converted fields.</summary>
-    protected virtual string Construct(StructType type, Func<ApiField, string> valueOf) =>
-        $$"""
-            new {{Managed(type)}}
-            {
-                {{Lines(4, type.Fields, field => $"{Member(type.Name, field)} = {valueOf(field)},")}}
-            }
-            """;
+    private static string ToArray(ListType list, string value) =>
+        list.IsBytes
+            ? $"{value}.AsSpan<byte>().ToArray()"
+            : $"{value}.ToArray(static ({Native(list.Item)} item) => {ToManaged(list.Item, "item")})";
 
-    private string Present(ApiType optional, ApiType inner, string value) =>
+    /// <summary>An expression that converts a managed value. It may use the variable <c>arena</c>.</summary>
+    private static string ToNative(ApiType type, string value) =>
+        type switch
+        {
+            ScalarType { C: "bool" } or PositionType => $"Write({value})",
+            PeerType => $"Write({BitCast}<{Managed(type)}, PeerId>({value}))",
+            EnumType => $"({Native(type)}){value}",
+            StringType => $"arena.Text({value})",
+            ListType { IsBytes: true } list => $"arena.Bytes({ItemsOf(list, value)})",
+            ListType list =>
+                $"arena.List({ItemsOf(list, value)}, static (arena, item) => {ToNative(list.Item, "item")})",
+            OptionalType { Value: var inner } =>
+                $"{value} is null ? 0 : arena.Box({ToNative(inner, IsReference(inner) ? value : value + ".Value")})",
+            StructType record => $"{WriterOf(record)}(arena, {value})",
+            _ => value,
+        };
+
+    private static string ItemsOf(ListType list, string value) =>
+        list switch
+        {
+            { Factory: null } => value + ".Span",
+            { Clr.IsValueType: false } => $"System.Linq.Enumerable.ToArray({value})",
+            // A predicted reducer may have put a default array into its row.
+            _ => $"System.Runtime.InteropServices.ImmutableCollectionsMarshal.AsArray({value})",
+        };
+
+    /// <summary>Whether the managed type can be null by itself.</summary>
+    private static bool IsReference(ApiType type) => !type.Clr.IsValueType;
+
+    /// <summary>The name of a field in the managed type.</summary>
+    private static string Member(ApiField field) => "@" + (field.Member?.Name ?? field.Name);
+
+    /// <summary>An expression that makes a managed value of its converted fields.</summary>
+    private static string Construct(StructType type, Func<ApiField, string> valueOf)
+    {
+        var count = type.Constructor?.GetParameters().Length ?? 0;
+        var members = Commas(type.Fields[count..], field => $"{Member(field)} = {valueOf(field)}");
+        return $"new({Commas(type.Fields[..count], valueOf)}) {{ {members} }}";
+    }
+
+    private static string Present(ApiType optional, ApiType inner, string value) =>
         IsReference(inner) ? ToManaged(inner, value) : $"new {Managed(optional)}({ToManaged(inner, value)})";
 
     /// <summary>Tuples with different names are one type to .NET, so they cannot overload a method.</summary>
@@ -110,7 +123,7 @@ internal abstract class MarshallingSource(GameApi api)
 
             """;
 
-    private string Conversions(StructType type)
+    private static string Conversions(StructType type)
     {
         var read = type.IsUnion
             ? string.Concat(type.Cases.Select(ReadCase))
@@ -134,7 +147,6 @@ internal abstract class MarshallingSource(GameApi api)
         string WriteCase(StructType one) =>
             $"@{one.Clr.Name} = value is {Managed(one)} ? arena.Box({ToNative(one, $"({Managed(one)})value")}) : 0,";
 
-        string Assign(ApiField field) =>
-            $"@{field.Name} = {ToNative(field.Type, "value." + Member(type.Name, field))},";
+        string Assign(ApiField field) => $"@{field.Name} = {ToNative(field.Type, "value." + Member(field))},";
     }
 }

@@ -109,7 +109,7 @@ internal sealed class ServerCodeStripper
 
     public static bool IsServerResource(string name) => name.StartsWith("server/", StringComparison.Ordinal);
 
-    private static byte[] Write(ModuleDefinition module)
+    public static byte[] Write(ModuleDefinition module)
     {
         // ReadyToRun code is not written.
         module.Attributes = (module.Attributes | ModuleAttributes.ILOnly) & ~ModuleAttributes.ILLibrary;
