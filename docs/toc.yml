@@ -199,6 +199,8 @@
       href: guides/web.md
     - name: .NET in the browser
       href: internals/browser.md
+    - name: The client on .NET Standard
+      href: internals/netstandard.md
     - name: Rooms that players host
       href: internals/hosts.md
     - name: WebRTC
