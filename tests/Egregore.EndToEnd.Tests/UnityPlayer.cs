@@ -65,7 +65,7 @@ internal sealed class UnityPlayer(ExportedGames games, string package, string ga
             "dotnet",
             [
                 linker,
-                .. "--action skip --trim-mode skip --notrimwarn -a Player all".Split(),
+                .. "--action skip --trim-mode skip --notrimwarn --nowarn IL2033 -a Player all".Split(),
                 .. trimmed,
                 .. (string[])["-x", $"{package}/link.xml", "-out", folder],
                 .. (string[])["-d", built, "-d", MonoLibraries, "-d", $"{MonoLibraries}/Facades"],
@@ -90,6 +90,10 @@ internal sealed class UnityPlayer(ExportedGames games, string package, string ga
     /// </summary>
     public async Task<string> BuildWebGLAsync()
     {
+        // .NET's runtime cannot open the library by the name that Unity gives it.
+        var start = $"{package}/Runtime/WebGLStart.cs";
+        var imports = await File.ReadAllTextAsync(start);
+        await File.WriteAllTextAsync(start, imports.Replace("__Internal", "Plugins", StringComparison.Ordinal));
         var plugins = $"{package}/Plugins/WebGL/Egregore";
         var folder = await WriteProjectAsync(
             "webgl",
@@ -103,7 +107,7 @@ internal sealed class UnityPlayer(ExportedGames games, string package, string ga
             <WasmFingerprintAssets>false</WasmFingerprintAssets>
             <DisableBuildCompression>true</DisableBuildCompression>
             <EmccExtraLDFlags>--js-library "{plugins}.jslib" --pre-js "{plugins}.jspre"</EmccExtraLDFlags>
-            <NoWarn>CA1416</NoWarn>
+            <NoWarn>CA1416;IL2026;IL2070;IL2075;SYSLIB0050</NoWarn>
             """
         );
         await games.RunAsync(ExportedGames.Source("build/wasm-sdk"), "build", folder, "-c", "Release");
@@ -128,6 +132,7 @@ internal sealed class UnityPlayer(ExportedGames games, string package, string ga
               <ItemGroup>
                 <Compile Include="{Sources}/Engine/*.cs;{Sources}/{journey}Journey.cs" />
                 <Compile Include="{package}/Runtime/*.cs;{scripts}" />
+                <NativeFileReference Include="{Sources}/WebGL/*.c" />
                 <Reference Include="{package}/Plugins/*.dll" />
               </ItemGroup>
             </Project>

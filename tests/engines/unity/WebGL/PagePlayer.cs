@@ -8,7 +8,7 @@ using UnityEngine;
 /// Runs a journey in the frames of a page. This runtime emulates a thread pool and timers, which Unity's does not, so
 /// each frame checks that nothing waits for them.
 /// </summary>
-internal static partial class WebGLPlayer
+internal static partial class PagePlayer
 {
     private static Task s_journey;
 

@@ -1,0 +1,1 @@
+/* .NET links the imports of a library only if a source file has its name. Their code is in Egregore.jslib. */
