@@ -22,7 +22,7 @@ internal sealed class UnityPlayer(ExportedGames games, string package, string ga
     private static readonly string[] OfMono =
     [
         .. "mscorlib System System.Core System.Net.Http System.Numerics".Split(),
-        .. "System.Configuration System.Xml Mono.Security Facades/netstandard".Split(),
+        .. "System.Configuration System.Xml System.Security Mono.Security Facades/netstandard".Split(),
     ];
 
     /// <summary>Compiles it for Unity's version of C# and its API level, and returns the program's path.</summary>
