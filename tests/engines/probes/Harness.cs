@@ -80,7 +80,7 @@ internal static class Harness
             CultureInfo.CurrentCulture = new("sv-SE") { NumberFormat = { NegativeSign = "\u2212" } };
         s_showsArguments = args[0] == "cases";
         using var output = new StreamWriter(Console.OpenStandardOutput());
-        foreach (var number in File.ReadAllLines(args[1]).Select(int.Parse))
+        foreach (var number in File.ReadAllLines(args[1]).Select(text => int.Parse(text)))
         {
             var (counts, probe) = Probes.Find(number);
             var hash = 0UL;

@@ -105,6 +105,35 @@ internal static class Scenarios
         }
     }
 
+    public static void ChangesWithinLoops(ReducerContext ctx, int seed)
+    {
+        var map = Enumerable.Range(0, 9 + seed).ToDictionary(key => $"{key}", key => key * 0.5);
+        IDictionary<string, double> view = map;
+        foreach (var (key, value) in map)
+            map[key] = value + 1;
+        foreach (var (key, value) in view)
+            view[key] = value * 2;
+        foreach (var key in map.Keys.Where(key => key[^1] < '4'))
+        {
+            Out(
+                key[^1] == '1' ? map.Remove(key)
+                : key[^1] == '2' ? map.Remove(key, out _)
+                : view.Remove(key)
+            );
+        }
+        Out(map);
+        foreach (var value in map.Values)
+        {
+            Out(value);
+            map.Clear();
+        }
+
+        // A new key still ends a loop.
+        map["first"] = 1;
+        foreach (var key in map.Keys.Take(3))
+            map[key + "+"] = 2;
+    }
+
     public static void OrderOfTies(ReducerContext ctx, int seed)
     {
         var dice = new Dice(seed);
