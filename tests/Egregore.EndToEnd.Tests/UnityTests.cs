@@ -148,6 +148,14 @@ public sealed class UnityTests(ExportedGames games, BrowserFixture browser)
         Assert.Empty(ShippedFiles.With("known to the server", package));
         Assert.Empty(ShippedFiles.With("A jar needs a label", package));
 
+        string[] again = [.. "run --no-build --project Pantry -- export --for unity --out".Split(), package];
+        await File.WriteAllTextAsync($"{package}/Runtime/Mine.cs", "");
+        await File.WriteAllTextAsync($"{package}/Plugins/Earlier.dll", "");
+        await File.AppendAllLinesAsync($"{package}/.exported", ["Plugins/Earlier.dll"]);
+        await games.RunAsync("dotnet", again);
+        Assert.True(File.Exists($"{package}/Runtime/Mine.cs"));
+        Assert.False(File.Exists($"{package}/Plugins/Earlier.dll"));
+
         await File.WriteAllTextAsync(
             games.PathOf("Pantry/Labels.cs"),
             """
@@ -176,11 +184,7 @@ public sealed class UnityTests(ExportedGames games, BrowserFixture browser)
 
         async Task<string> RefusalAsync(params string[] options)
         {
-            string[] run = ["run", "--no-build", "--project", "Pantry", "--"];
-            using var export = games.Start(
-                "dotnet",
-                [.. run, "export", "--for", "unity", "--out", package, .. options]
-            );
+            using var export = games.Start("dotnet", [.. again, .. options]);
             Assert.NotEqual(0, await export.ExitAsync());
             return export.Output;
         }

@@ -13,18 +13,18 @@ internal static class UnityPackage
 {
     private const int GapsMax = 20;
 
+    /// <summary>Names what the last export has written. Unity ignores a file whose name begins with a dot.</summary>
+    private const string ListOfFiles = ".exported";
+
     /// <summary>These lie beside the command line's own assembly.</summary>
     private static readonly string[] Engine = "Client Client.Core Game Protocol WebRtc World".Split();
-
-    /// <summary>The folders in which an export deletes what it has not written.</summary>
-    private static readonly string[] OwnFolders = ["Editor", "Plugins", "Runtime", "Samples~"];
 
     /// <exception cref="EgregoreEnvironmentException">The game cannot run in Unity, or a build has failed.</exception>
     public static async Task ExportAsync(Game game, string folder, bool allowsDifferences, CancellationToken cancel)
     {
         var files = Assemble(game.GetType(), await BuildPolyfillsAsync(game.GetType(), cancel), allowsDifferences);
         files.WriteTo(folder);
-        RemoveOthers(files, folder);
+        RemoveEarlier(files, folder);
         foreach (var omitted in OmittedParts.Of(game))
             Console.WriteLine(omitted);
     }
@@ -75,20 +75,21 @@ internal static class UnityPackage
         }
     }
 
-    /// <summary>Deletes the files of an earlier export that this one does not have.</summary>
-    private static void RemoveOthers(EngineFiles files, string folder)
+    /// <summary>Deletes the files of an earlier export that this one does not have, and none of the maker's.</summary>
+    private static void RemoveEarlier(EngineFiles files, string folder)
     {
-        var present = OwnFolders.SelectMany(own =>
-            Directory.GetFiles(Path.Combine(folder, own), "*", SearchOption.AllDirectories)
-        );
-        // Unity keeps the identity of a file or a folder in a .meta file beside it.
-        foreach (var file in present.Where(file => Path.GetExtension(file) != ".meta"))
+        var list = Path.Combine(folder, ListOfFiles);
+        var gone = File.Exists(list) ? File.ReadLines(list).Except(files.Keys).ToHashSet() : [];
+        foreach (var file in Directory.GetFiles(folder, "*", SearchOption.AllDirectories))
         {
-            if (files.ContainsKey(Path.GetRelativePath(folder, file).Replace('\\', '/')))
+            if (!gone.Contains(Path.GetRelativePath(folder, file).Replace('\\', '/')))
                 continue;
             File.Delete(file);
+            // Unity keeps the identity of a file beside it.
             File.Delete(file + ".meta");
         }
+
+        File.WriteAllLines(list, files.Keys.Order(StringComparer.Ordinal));
     }
 
     /// <summary>Puts the game's name in the place of the sample's <c>MyGame</c>.</summary>
