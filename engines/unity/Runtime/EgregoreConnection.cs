@@ -83,6 +83,9 @@ namespace Egregore.Unity
             {
                 await leaving;
                 var server = new Uri(Server);
+                // "localhost:5000" is a URL too, with the scheme "localhost".
+                if (server.Scheme != Uri.UriSchemeHttp && server.Scheme != Uri.UriSchemeHttps)
+                    throw new UriFormatException();
                 client = await GameClient.JoinAsync(server, ExportedGame.Create(), options, null, joining.Token);
             }
             catch (Exception e)
