@@ -123,7 +123,7 @@ public sealed class DeterministicMathTests(ITestOutputHelper output)
         ];
         var substitutes = new[] { typeof(Numbers), typeof(Vectors), typeof(Rotations) }
             .SelectMany(type => type.GetMethods())
-            .Where(method => method is { IsStatic: true, Name: not ("ToUInt" or "ToULong") });
+            .Where(method => method is { IsStatic: true, Name: not ("ToUInt" or "ToULong" or "ToFloat") });
         foreach (var ours in substitutes)
         {
             var types = TypesOf(ours);
@@ -157,6 +157,15 @@ public sealed class DeterministicMathTests(ITestOutputHelper output)
             return value is Quaternion rotation ? Quaternion.Normalize(rotation) : value;
         }
     }
+
+    /// <summary>By way of a double, the third would become a tie, and round down.</summary>
+    [Theory]
+    [InlineData(3UL, 0x4040_0000)]
+    [InlineData(0x8000_0080_0000_0000, 0x5F00_0000)]
+    [InlineData(0x8000_0080_0000_0001, 0x5F00_0001)]
+    [InlineData(ulong.MaxValue, 0x5F80_0000)]
+    public void An_unsigned_long_is_rounded_to_a_float_once(ulong value, int bits) =>
+        Assert.Equal(bits, BitConverter.SingleToInt32Bits(Numbers.ToFloat(value)));
 
     [Fact]
     public void Whole_roots_and_logarithms_are_exact()
