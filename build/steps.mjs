@@ -6,10 +6,10 @@ import { dotnet, inClone, isStale, npm, read, remove, say, touch } from './syste
 export const RELEASE = ['-c', 'Release', '-nologo', '-v', 'quiet'];
 
 const ARENA = 'samples/VoxelArena';
-export const ARENA_DLL = inClone(ARENA, 'bin/Release/net10.0/VoxelArena.dll');
-const TOOLS = 'tools/Egregore.Tools/bin/Release/net10.0/Egregore.Tools.dll';
+export const ARENA_DLL = inClone(ARENA, 'bin/Release/net11.0/VoxelArena.dll');
+const TOOLS = 'tools/Egregore.Tools/bin/Release/net11.0/Egregore.Tools.dll';
 export const TOOLS_DLL = inClone(TOOLS);
-export const TOUR_DLL = inClone('samples/Tour/host/bin/Release/net10.0/Tour.Host.dll');
+export const TOUR_DLL = inClone('samples/Tour/host/bin/Release/net11.0/Tour.Host.dll');
 const CLIENT = 'web/dist/egregore.js';
 const BROWSER_PROJECTS = ['Browser', 'Client.Core', 'Game', 'Generator', 'Protocol', 'World'];
 const TAB_SOURCES = ['packages/Egregore/browser', ...BROWSER_PROJECTS.map((name) => `src/Egregore.${name}`)];
@@ -93,7 +93,7 @@ export function buildArena() {
 /** .NET for the browser, trimmed to what the arena uses. Without it, the server sends the output of `buildTab`. */
 export function buildArenaTab() {
   const [tab, obj] = [inClone(ARENA, 'wwwroot/_egregore'), inClone(ARENA, 'obj/tab/')];
-  const [engine, stamp] = ['src/Egregore.Browser/bin/Release/net10.0/', `${tab}/game.sha256`];
+  const [engine, stamp] = ['src/Egregore.Browser/bin/Release/net11.0/', `${tab}/game.sha256`];
   const hash = `${createHash('sha256').update(readFileSync(ARENA_DLL)).digest('hex')}  VoxelArena.dll\n`;
   if (read(stamp) === hash && !isStale(stamp, [`${engine}Egregore.Browser.dll`])) return;
   say('trimming .NET for the arena');

@@ -27,7 +27,7 @@ queue() {
 declare -A assemblies
 for project in tests/*/*.Tests.csproj samples/*/tests/*.csproj; do
   name=$(basename "$project" .csproj)
-  assemblies[$name]="$(dirname "$project")/bin/Release/net10.0/$name.dll"
+  assemblies[$name]="$(dirname "$project")/bin/Release/net11.0/$name.dll"
 done
 
 install_debian() {

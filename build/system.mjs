@@ -61,7 +61,7 @@ export function isStale(output, sources, pattern = /./) {
 /** Runs `dotnet` in the clone. Its output goes to standard error, which keeps standard output clean for `--json`. */
 export function dotnet(args, { program = 'dotnet', ...options } = {}) {
   const result = spawnSync(program, args, { cwd: ROOT, env: BUILD_ENV, stdio: ['ignore', 2, 2], ...options });
-  exitOnFailure(result, 'the .NET 10 SDK', 'https://dotnet.microsoft.com');
+  exitOnFailure(result, 'the .NET 11 SDK', 'https://dotnet.microsoft.com');
 }
 
 /** Runs `npm` in a folder of the clone. On Windows, it is a batch file, which only a shell can start. */

@@ -21,9 +21,9 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-dotnet@v4
-        with: { dotnet-version: 10.0.x }
+        with: { dotnet-version: 11.0.x }
       - uses: actions/setup-node@v4
-        with: { node-version: 20 }
+        with: { node-version: 26 }
       - run: node build/make.mjs release "${TAG#v}"
         env:
           TAG: ${{ github.ref_type == 'tag' && github.ref_name || 'v0.1.0-trial' }}
@@ -39,10 +39,10 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-dotnet@v4
-        with: { dotnet-version: 10.0.x }
+        with: { dotnet-version: 11.0.x }
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
           registry-url: ${{ vars.NPM_REGISTRY }}
       - uses: actions/download-artifact@v4
         with: { name: release, path: artifacts/release }

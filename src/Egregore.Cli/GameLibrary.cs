@@ -29,7 +29,7 @@ internal static class GameLibrary
             Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } usual
                 ? usual
                 : throw new EgregoreEnvironmentException(
-                    $"which game? Specify its library, such as bin/Release/net10.0/MyGame.dll, or set {Variable} to it"
+                    $"which game? Specify its library, such as bin/Release/net11.0/MyGame.dll, or set {Variable} to it"
                 )
         );
 

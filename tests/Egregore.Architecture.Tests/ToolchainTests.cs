@@ -8,11 +8,11 @@ public sealed class ToolchainTests : IDisposable
     private readonly string _path = Directory.CreateTempSubdirectory("egregore-path-").FullName;
 
     [Theory]
-    [InlineData("node", "", "node is not on PATH; install the current LTS version")]
-    [InlineData("npm", "", "npm is not on PATH; install the current LTS version")]
-    [InlineData("dotnet", "", "dotnet is not on PATH; install the .NET 10 SDK")]
-    [InlineData("dotnet", "true", "dotnet has no SDK; install the .NET 10 SDK")]
-    [InlineData("dotnet", "echo '9.0.300 [/sdk]'; echo '11.0.100 [/sdk]'", "only the SDK 9.0.300, 11.0.100; install")]
+    [InlineData("node", "", "node is not on PATH; install Node 26 or later")]
+    [InlineData("npm", "", "npm is not on PATH; install Node 26 or later")]
+    [InlineData("dotnet", "", "dotnet is not on PATH; install the .NET 11 SDK")]
+    [InlineData("dotnet", "true", "dotnet has no SDK; install the .NET 11 SDK")]
+    [InlineData("dotnet", "echo '10.0.300 [/sdk]'; echo '12.0.100 [/sdk]'", "only the SDK 10.0.300, 12.0.100; install")]
     public void A_missing_program_or_SDK_is_named(string program, string standIn, string advice)
     {
         LinkPrograms(except: program);
@@ -24,8 +24,7 @@ public sealed class ToolchainTests : IDisposable
 
     [Theory]
     [InlineData("18.20.0")]
-    [InlineData("20.18.1")]
-    [InlineData("22.11.0")]
+    [InlineData("25.9.0")]
     public void An_old_Node_is_named(string version)
     {
         LinkPrograms(except: "node");
@@ -33,7 +32,7 @@ public sealed class ToolchainTests : IDisposable
         File.WriteAllText(disguise, $"Object.defineProperty(process.versions, 'node', {{ value: '{version}' }});");
         WriteScript("node", $"exec '{Find("node")}' --require '{disguise}' \"$@\"");
 
-        AssertEachScriptSays($"this is Node {version}, but the build needs 20.19+ or 22.12+; install");
+        AssertEachScriptSays($"this is Node {version}, but the build needs 26; install");
     }
 
     public void Dispose() => Directory.Delete(_path, recursive: true);
@@ -56,9 +55,8 @@ public sealed class ToolchainTests : IDisposable
     /// <summary>The scripts get no further programs, so none of them can delete or build anything.</summary>
     private void LinkPrograms(string except)
     {
-        foreach (
-            var program in ((string[])["bash", "basename", "dirname", "grep", "dotnet", "node", "npm"]).Except([except])
-        )
+        string[] programs = ["bash", "basename", "dirname", "grep", "dotnet", "node", "npm"];
+        foreach (var program in programs.Except([except]))
             File.CreateSymbolicLink(Path.Combine(_path, program), Find(program));
     }
 

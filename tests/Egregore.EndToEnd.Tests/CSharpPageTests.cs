@@ -33,7 +33,7 @@ public sealed class CSharpPageTests(BrowserFixture browser) : IClassFixture<Brow
     private const string Project = """
         <Project Sdk="Microsoft.NET.Sdk.WebAssembly">
           <PropertyGroup>
-            <TargetFramework>net10.0</TargetFramework>
+            <TargetFramework>net11.0</TargetFramework>
             <ImplicitUsings>enable</ImplicitUsings>
           </PropertyGroup>
           <ItemGroup>

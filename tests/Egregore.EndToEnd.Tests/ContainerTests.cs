@@ -38,7 +38,7 @@ public sealed class ContainerTests(BrowserFixture browser) : IClassFixture<Brows
             return "serve config.yml";
         });
         var host = maker.Variables["DOTNET_CONTAINER_INSECURE_REGISTRIES"] = $"127.0.0.1:{registry.Port}";
-        using (var push = Container(maker, "base", $"{host}/aspnet:10.0"))
+        using (var push = Container(maker, "base", $"{host}/aspnet:11.0"))
             await push.EndsAsync();
 
         await maker.NewGameAsync();
@@ -51,7 +51,7 @@ public sealed class ContainerTests(BrowserFixture browser) : IClassFixture<Brows
             "linux",
             "-t:PublishContainer",
             "--disable-build-servers",
-            $"-p:ContainerBaseImage={host}/aspnet:10.0",
+            $"-p:ContainerBaseImage={host}/aspnet:11.0",
             $"-p:ContainerArchiveOutputPath={archive}"
         );
         await publish.EndsAsync();

@@ -72,7 +72,7 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
         Assert.True(racer.Output is "", racer.Output);
         Assert.DoesNotContain("its state differed", server.Log, StringComparison.Ordinal);
         // The game's own build has Wasmtime for this machine only.
-        Assert.Single(Directory.GetDirectories(games.PathOf("Scramble/bin/Debug/net10.0/runtimes")));
+        Assert.Single(Directory.GetDirectories(games.PathOf("Scramble/bin/Debug/net11.0/runtimes")));
 
         File.Delete(Path.Combine(export, "libwasmtime.so"));
         using var incomplete = games.Start(program, [server.Address]);

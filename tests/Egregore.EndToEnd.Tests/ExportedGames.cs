@@ -37,7 +37,7 @@ public sealed class ExportedGames : IAsyncLifetime, IDisposable
             "partial class CoinRush { protected override void OnLeave(ReducerContext ctx) => Calls.Take(0); }"
         );
         await _maker.ChangeAsync("CoinRush.csproj", text =>
-            text.Replace("net10.0", "net8.0", StringComparison.Ordinal)
+            text.Replace("net11.0", "net8.0", StringComparison.Ordinal)
         );
     }
 
@@ -86,7 +86,7 @@ public sealed class ExportedGames : IAsyncLifetime, IDisposable
             text.Replace(before, after, StringComparison.Ordinal).ReplaceLineEndings("\r\n")
         );
         await RunAsync("dotnet", "build", "Edited", "-c", "Release");
-        return await ServerProcess.StartAsync(PathOf($"Edited/bin/Release/net10.0/{game}.dll"));
+        return await ServerProcess.StartAsync(PathOf($"Edited/bin/Release/net11.0/{game}.dll"));
     }
 
     private string OutputOf(string game) => Directory.GetDirectories(PathOf($"{game}/bin/Debug")).Single();

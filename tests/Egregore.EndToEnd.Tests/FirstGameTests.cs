@@ -101,7 +101,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         // The same rules also run in a native program on .NET 8. The studio is not available for it.
         second.Kill();
         await maker.ChangeAsync("MyGame.cs", text => text.Replace(Studio, "", StringComparison.Ordinal));
-        await maker.ChangeAsync("MyGame.csproj", _ => project.Replace("net10.0", "net8.0", StringComparison.Ordinal));
+        await maker.ChangeAsync("MyGame.csproj", _ => project.Replace("net11.0", "net8.0", StringComparison.Ordinal));
         await maker.BuildDesktopAsync();
 
         // The published game runs without the project, and both players resume.

@@ -12,7 +12,7 @@ public sealed class HostedModuleTests(BrowserFixture browser) : IClassFixture<Br
         <Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup>
             <OutputType>Exe</OutputType>
-            <TargetFramework>net10.0</TargetFramework>
+            <TargetFramework>net11.0</TargetFramework>
           </PropertyGroup>
           <ItemGroup>
             <PackageReference Include="Egregore.Hosts.Native" Version="0.1.0" />

@@ -9,7 +9,7 @@ public sealed class LibraryTests(BrowserFixture browser) : IClassFixture<Browser
     private const string Panel = "(document.querySelector('egregore-dev')?.shadowRoot.textContent ?? '')";
 
     private const string Items = """
-        <PackageReference Include="MonoGame.Framework.DesktopGL" Version="3.8.3" />
+        <PackageReference Include="MonoGame.Framework.DesktopGL" Version="3.8.6" />
         <ProjectReference Include="../Chess/Chess.csproj" />
         <EmbeddedResource Include="words.txt" LogicalName="words" />
         """;

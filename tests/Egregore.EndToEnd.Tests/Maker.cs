@@ -134,7 +134,7 @@ internal sealed class Maker : IDisposable
         {
             await publish.EndsAsync();
             // Only the engine recommends the workload, and only for rollback.
-            var gains = File.Exists(Path.Combine(Game, "obj/Release/net10.0/tab/game/rollback"));
+            var gains = File.Exists(Path.Combine(Game, "obj/Release/net11.0/tab/game/rollback"));
             var advice = publish
                 .Output.Split('\n')
                 .Where(line => line.Contains("wasm-tools", StringComparison.Ordinal));

@@ -33,7 +33,7 @@ public sealed class PackageTests
         Assert.InRange(new FileInfo(PathOf("Egregore")).Length, 1, 18_000_000);
         var modules = ProjectsIn("modules").Except(["Egregore.Judges", "Egregore.SharedState"]);
         var others = $"{string.Join('|', modules)}|CodeAnalysis|Wasmtime|Orleans|Stripe|Bench|Simulation";
-        Assert.Contains("tools/net10.0/any/egregore.dll", FilesOf("Egregore"));
+        Assert.Contains("tools/net11.0/any/egregore.dll", FilesOf("Egregore"));
         Assert.All(FilesOf("Egregore"), file => Assert.DoesNotMatch(others, file));
     }
 
@@ -46,7 +46,7 @@ public sealed class PackageTests
         var projects = ProjectsIn("src").Concat(ProjectsIn("modules"));
         var packed = Libraries
             .SelectMany(package => FilesOf(package))
-            .Where(file => Regex.IsMatch(file, @"^lib/net10\.0/.*\.dll$"))
+            .Where(file => Regex.IsMatch(file, @"^lib/net11\.0/.*\.dll$"))
             .Select(Path.GetFileNameWithoutExtension);
         Assert.Equal(projects.Except(programs).Order(), packed.Order());
     }
@@ -54,7 +54,7 @@ public sealed class PackageTests
     [Fact]
     public void The_main_package_has_all_its_libraries_for_net8_too()
     {
-        Assert.Equal(LibrariesFor("net10.0"), LibrariesFor("net8.0"));
+        Assert.Equal(LibrariesFor("net11.0"), LibrariesFor("net8.0"));
 
         static IEnumerable<string?> LibrariesFor(string target) =>
             FilesOf("Egregore")

@@ -71,7 +71,7 @@ public sealed class PackagedGame : IAsyncLifetime, IDisposable
     /// <summary>What the build printed.</summary>
     public string Output { get; private set; } = "";
 
-    public string Library => Path.Combine(Maker.Game, "bin/Debug/net10.0/MyGame.dll");
+    public string Library => Path.Combine(Maker.Game, "bin/Debug/net11.0/MyGame.dll");
 
     public async Task InitializeAsync()
     {

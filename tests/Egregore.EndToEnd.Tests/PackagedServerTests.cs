@@ -45,7 +45,7 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
         _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", Key);
         await _maker.AddPackagesAsync("Egregore.Helpers");
         await _maker.RunAsync("build", "MyGame");
-        Directory.Delete(Path.Combine(_maker.Game, "bin/Debug/net10.0/runtimes"), recursive: true);
+        Directory.Delete(Path.Combine(_maker.Game, "bin/Debug/net11.0/runtimes"), recursive: true);
         using var server = _maker.Start("run", "--no-build", "--", "--url", _maker.Address);
         await server.WaitForOutputAsync(Listens);
 
@@ -150,7 +150,7 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
             $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
               </PropertyGroup>

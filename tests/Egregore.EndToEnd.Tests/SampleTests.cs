@@ -83,9 +83,9 @@ public sealed class SampleTests(BrowserFixture browser) : IClassFixture<BrowserF
     {
         using var maker = new Maker { Name = "Scramble" };
         maker.CopySample("Scramble");
-        await maker.NewClientAsync("net10.0", Racer);
+        await maker.NewClientAsync("net11.0", Racer);
         await maker.RunAsync("build", "Desktop", "-p:EgregoreBuildPage=false");
-        var output = Path.Combine(maker.Folder, "Desktop/bin/Debug/net10.0");
+        var output = Path.Combine(maker.Folder, "Desktop/bin/Debug/net11.0");
         Assert.Empty(ShippedFiles.With("The race is full", output));
         using var server = maker.Start("run", "--no-build", "--", "--url", maker.Address);
         await server.WaitForOutputAsync("/console#key=");

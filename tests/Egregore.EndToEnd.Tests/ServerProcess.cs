@@ -200,11 +200,11 @@ internal sealed class ServerProcess : IDisposable
 
     /// <summary>The path of the built CLI.</summary>
     public static string Cli =>
-        Path.Combine(Root(), "tools/Egregore.Tools/bin", Configuration, "net10.0/Egregore.Tools.dll");
+        Path.Combine(Root(), "tools/Egregore.Tools/bin", Configuration, "net11.0/Egregore.Tools.dll");
 
     /// <summary>The path of a built game in <c>samples/</c>.</summary>
     public static string Game(string name, string folder = "samples") =>
-        Path.Combine(Root(), folder, name, "bin", Configuration, "net10.0", name + ".dll");
+        Path.Combine(Root(), folder, name, "bin", Configuration, "net11.0", name + ".dll");
 
     /// <summary>The root folder of the checkout.</summary>
     public static string Root([CallerFilePath] string here = "") =>

@@ -127,12 +127,12 @@ public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<Brow
     private static async Task CheckNativeClientsAsync(Maker maker)
     {
         var folder = Path.Combine(maker.Folder, "Desktop");
-        await maker.NewClientAsync("net10.0", Client);
+        await maker.NewClientAsync("net11.0", Client);
         Assert.DoesNotContain("warning", await maker.RunAsync("build", "Desktop"), StringComparison.Ordinal);
         await maker.RunAsync("publish", "Desktop", "--no-build", "-c", "Debug", "-o", "Desktop/bin/plain");
         string[] single = ["--use-current-runtime", "-p:UseAppHost=true", "-p:PublishSingleFile=true"];
         await maker.RunAsync(["publish", "Desktop", "-o", "Desktop/bin/single", "-p:PublishTrimmed=true", .. single]);
-        foreach (var output in (string[])["bin/Debug/net10.0", "bin/plain", "bin/single"])
+        foreach (var output in (string[])["bin/Debug/net11.0", "bin/plain", "bin/single"])
             AssertClean(Path.Combine(folder, output));
         AssertClean(folder);
         Assert.DoesNotContain("Desktop.deps.json", ShippedFiles.With("Vault.dll", Path.Combine(folder, "bin/plain")));
@@ -152,10 +152,10 @@ public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<Brow
             ("Egregore.Testing", "_ = new Egregore.Testing.TestWorld<MyGame>();", false),
             ("Egregore.Server", "_ = new Egregore.Server.ServerOptions();", false),
         ];
-        var output = Path.Combine(maker.Folder, "Desktop/bin/Debug/net10.0");
+        var output = Path.Combine(maker.Folder, "Desktop/bin/Debug/net11.0");
         foreach (var (package, program, isWarned) in hosts)
         {
-            await maker.NewClientAsync("net10.0", Client + program, package: package);
+            await maker.NewClientAsync("net11.0", Client + program, package: package);
             var log = await maker.RunAsync("build", "Desktop", "-p:TreatWarningsAsErrors=true");
             Assert.Equal(isWarned, log.Contains("warning EGWHOLE", StringComparison.Ordinal));
             Assert.Equal(["MyGame.dll"], ShippedFiles.With("hush-reducer", output));
@@ -165,7 +165,7 @@ public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<Brow
         }
 
         // Nothing of it stays behind.
-        await maker.NewClientAsync("net10.0", Client);
+        await maker.NewClientAsync("net11.0", Client);
         await maker.RunAsync("build", "Desktop");
         AssertClean(output);
     }

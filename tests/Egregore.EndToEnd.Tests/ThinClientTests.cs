@@ -121,7 +121,7 @@ public sealed class ThinClientTests(BrowserFixture browser, ITestOutputHelper ou
     public async Task Two_players_and_their_room_run_in_one_Node_process()
     {
         using var server = await ServerProcess.StartAsync(ServerProcess.Game("CoinRush"));
-        string[] arguments = ["--experimental-websocket", "web/test/node-players.mjs", server.Address];
+        string[] arguments = ["web/test/node-players.mjs", server.Address];
         using var node = new MakerCommand(server.DataPath, ServerProcess.Root(), arguments, "node");
         await node.EndsAsync();
         Assert.Contains("Ada says: 1 coin", node.Output, StringComparison.Ordinal);

@@ -31,7 +31,7 @@ public sealed partial class TiledTests(BrowserFixture browser) : IClassFixture<B
         await server.WaitForOutputAsync("/console#key=");
         Assert.DoesNotContain("EGGAME", server.Output, StringComparison.Ordinal);
         var built = Assembly.Load(
-            await File.ReadAllBytesAsync(Path.Combine(maker.Game, "bin/Debug/net10.0/MyGame.dll"))
+            await File.ReadAllBytesAsync(Path.Combine(maker.Game, "bin/Debug/net11.0/MyGame.dll"))
         );
         var loaded = built.GetType("TiledMaps")!.GetProperties();
         Assert.Equal((12, 24), (originals.Length, loaded.Length));

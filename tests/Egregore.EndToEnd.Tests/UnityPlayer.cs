@@ -100,7 +100,7 @@ internal sealed class UnityPlayer(ExportedGames games, string package, string ga
             "Microsoft.NET.Sdk.WebAssembly",
             $"{Sources}/WebGL/*.cs",
             $"""
-            <TargetFramework>net10.0</TargetFramework>
+            <TargetFramework>net11.0</TargetFramework>
             <AllowUnsafeBlocks>true</AllowUnsafeBlocks>
             <DefineConstants>$(DefineConstants);UNITY_WEBGL</DefineConstants>
             <WasmBuildNative>true</WasmBuildNative>
@@ -111,7 +111,7 @@ internal sealed class UnityPlayer(ExportedGames games, string package, string ga
             """
         );
         await games.RunAsync(ExportedGames.Source("build/wasm-sdk"), "build", folder, "-c", "Release");
-        var page = $"{folder}/bin/Release/net10.0/wwwroot";
+        var page = $"{folder}/bin/Release/net11.0/wwwroot";
         File.Copy($"{Sources}/WebGL/index.html", $"{page}/index.html");
         return page;
     }

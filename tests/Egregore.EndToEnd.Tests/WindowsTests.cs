@@ -72,7 +72,7 @@ public sealed class WindowsTests(BrowserFixture browser) : IClassFixture<Browser
 
         using var doctor = Wine(maker, "server/egregore.exe", "doctor");
         await doctor.EndsAsync();
-        Assert.Contains("winget install Microsoft.DotNet.SDK.10", doctor.Output, StringComparison.Ordinal);
+        Assert.Contains("winget install Microsoft.DotNet.SDK.11", doctor.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("apt-get", doctor.Output, StringComparison.Ordinal);
     }
 
@@ -129,7 +129,7 @@ public sealed class WindowsTests(BrowserFixture browser) : IClassFixture<Browser
             Path.Combine(folder, "Player.csproj"),
             $"""
             <Project Sdk="Microsoft.NET.Sdk">
-              <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework></PropertyGroup>
+              <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net11.0</TargetFramework></PropertyGroup>
               <ItemGroup>
                 <Compile Include="{ExportedGames.Source("tests/engines/FootballPlayer.cs")}" />
                 <PackageReference Include="Egregore.Client" Version="0.1.0" />

@@ -194,7 +194,7 @@ public abstract class BotTests(Netcode netcode)
         Assert.Equal(65, _world.Rows<Runner>().Count);
         Assert.Contains("64 bots", Assert.Throws<ReducerRejectedException>(() => _ada.Call(Calls.Add())).Message);
         var bob = _world.Join("Bob");
-        _world.AdvanceUntil(() => bob.ClientCore.Neighbours.Any());
+        _world.AdvanceUntil(() => bob.ClientCore.Neighbours.Count > 0);
     }
 
     [Fact]

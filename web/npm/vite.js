@@ -113,7 +113,7 @@ function start(folder, { logger, server }, port) {
   for (const input of [child.stdout, child.stderr])
     createInterface({ input }).on('line', (line) => logger.info(line.replace(serverAddress, shown)));
   const end = (problem) => logger.error(`egregore: ${(own.problem = problem)}`);
-  child.on('error', ({ message }) => end(`dotnet cannot be started (${message}). Install the .NET 10 SDK.`));
+  child.on('error', ({ message }) => end(`dotnet cannot be started (${message}). Install the .NET 11 SDK.`));
   child.on('exit', (code) => code && end(`egregore dev has ended with code ${code}. Its output above says why.`));
   process.once('exit', () => {
     if (child.pid && child.exitCode === null && !child.signalCode) process.kill(detached ? -child.pid : child.pid);

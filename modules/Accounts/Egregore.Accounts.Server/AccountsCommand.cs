@@ -54,7 +54,7 @@ internal sealed class AccountsCommand : Command
                 var url = $"api/accounts/{Uri.EscapeDataString(result.GetValue(_player)!)}{path(result)}";
                 using var request = new HttpRequestMessage(method, url) { Content = body?.Invoke(result) };
                 var account = JsonSerializer.Serialize(await SendAsync(http, request, cancel), Indented);
-                await result.InvocationConfiguration.Output.WriteLineAsync(account);
+                await result.InvocationConfiguration.Output.WriteLineAsync(account, cancel);
                 return ExitCodes.Success;
             }
         );

@@ -76,7 +76,8 @@ internal sealed class LedgerCommand : Command
                 if (http is not null)
                 {
                     await result.InvocationConfiguration.Error.WriteLineAsync(
-                        $"waiting for {http.BaseAddress} to read its ledger (timeout: 1 hour)"
+                        $"waiting for {http.BaseAddress} to read its ledger (timeout: 1 hour)",
+                        CancellationToken.None
                     );
                 }
                 try

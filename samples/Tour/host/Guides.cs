@@ -7,7 +7,7 @@ namespace Tour.Host;
 /// <summary>Serves the repository's documentation as HTML, with the images and sources that it links to.</summary>
 internal static class Guides
 {
-    /// <summary>The root of the clone, seen from samples/Tour/host/bin/Release/net10.0.</summary>
+    /// <summary>The root of the clone, seen from samples/Tour/host/bin/Release/net11.0.</summary>
     public static readonly string Repository = Path.GetFullPath("../../../../../..", AppContext.BaseDirectory);
 
     // It refuses paths that lead out of the folder.

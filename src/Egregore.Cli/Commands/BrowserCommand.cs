@@ -11,7 +11,7 @@ internal sealed class BrowserCommand : Command
 {
     private readonly Argument<string?> _game = new("game")
     {
-        Description = "The game's library, such as bin/Release/net10.0/MyGame.dll" + GameLibrary.DefaultHelp,
+        Description = "The game's library, such as bin/Release/net11.0/MyGame.dll" + GameLibrary.DefaultHelp,
         Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<string> _out = new("--out") { Description = OutputFolder.Help, Required = true };

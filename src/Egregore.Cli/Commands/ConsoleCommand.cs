@@ -107,7 +107,7 @@ internal sealed class ConsoleCommand : Command
                     var problem = answer is [(byte)'{', ..] ? Cell(JsonElement.Parse(answer), "detail") : "";
                     if (problem == "")
                         problem = $"the answer is {(int)response.StatusCode} {response.ReasonPhrase}";
-                    await result.InvocationConfiguration.Error.WriteLineAsync($"error: {problem}");
+                    await result.InvocationConfiguration.Error.WriteLineAsync($"error: {problem}", cancel);
                     return ExitCodes.Failed;
                 }
                 catch (Exception e)

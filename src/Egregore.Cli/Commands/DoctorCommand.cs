@@ -43,14 +43,14 @@ internal sealed class DoctorCommand : Command
         const string Building = "building pages with npm";
         // A published game needs no tools, and only the engine's developers run its tests.
         var isClone = IsInClone(new DirectoryInfo(AppContext.BaseDirectory));
-        var sdk = Advice("Microsoft.DotNet.SDK.10", "--cask dotnet-sdk", "https://dotnet.microsoft.com");
-        yield return new(".NET SDK 10", "dotnet --version", "building a game", sdk)
+        var sdk = Advice("Microsoft.DotNet.SDK.11", "--cask dotnet-sdk", "https://dotnet.microsoft.com");
+        yield return new(".NET SDK 11", "dotnet --version", "building a game", sdk)
         {
-            MajorMin = 10,
+            MajorMin = 11,
             IsRequired = isClone,
         };
         var node = Advice("OpenJS.NodeJS.LTS", "node", "https://nodejs.org");
-        yield return new("Node 20 or later", "node --version", Building, node) { MajorMin = 20, IsRequired = isClone };
+        yield return new("Node 26 or later", "node --version", Building, node) { MajorMin = 26, IsRequired = isClone };
         // On Windows, npm is a batch file.
         var npm = OperatingSystem.IsWindows() ? "cmd /c npm --version" : "npm --version";
         yield return new("npm", npm, Building, "it comes with Node") { IsRequired = isClone };

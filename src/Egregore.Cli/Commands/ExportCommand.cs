@@ -10,7 +10,7 @@ internal sealed class ExportCommand : Command
 {
     private readonly Argument<string?> _game = new("game")
     {
-        Description = "The game's library, such as bin/Release/net10.0/MyGame.dll" + GameLibrary.DefaultHelp,
+        Description = "The game's library, such as bin/Release/net11.0/MyGame.dll" + GameLibrary.DefaultHelp,
         Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<string> _for = new("--for")

@@ -9,7 +9,7 @@ internal sealed class ServeCommand : Command
 {
     private readonly Argument<string?> _game = new("game")
     {
-        Description = "A game's library, such as bin/Release/net10.0/MyGame.dll" + GameLibrary.DefaultHelp,
+        Description = "A game's library, such as bin/Release/net11.0/MyGame.dll" + GameLibrary.DefaultHelp,
         Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<string[]> _set = new("--set")

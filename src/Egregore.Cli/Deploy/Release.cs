@@ -113,7 +113,7 @@ internal static class Release
         }
         catch (Win32Exception e)
         {
-            throw new EgregoreEnvironmentException($"cannot start dotnet; put the .NET 10 SDK on PATH: {e.Message}", e);
+            throw new EgregoreEnvironmentException($"cannot start dotnet; put the .NET 11 SDK on PATH: {e.Message}", e);
         }
     }
 }

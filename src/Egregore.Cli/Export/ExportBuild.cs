@@ -29,13 +29,13 @@ internal static class ExportBuild
             if (build.ExitCode != 0)
             {
                 throw new EgregoreEnvironmentException(
-                    $"the build in {folder} has failed; see above. It needs the .NET 10 SDK and {needs}"
+                    $"the build in {folder} has failed; see above. It needs the .NET 11 SDK and {needs}"
                 );
             }
         }
         catch (Win32Exception e)
         {
-            throw new EgregoreEnvironmentException($"cannot start dotnet; put the .NET 10 SDK on PATH: {e.Message}", e);
+            throw new EgregoreEnvironmentException($"cannot start dotnet; put the .NET 11 SDK on PATH: {e.Message}", e);
         }
     }
 }

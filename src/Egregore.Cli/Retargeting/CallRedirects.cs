@@ -74,7 +74,7 @@ internal sealed class CallRedirects(ModuleDefinition module, TargetApi target, P
         return isUnchanged ? null : Call(body, instruction, method, replacement, cultureIndex: -1);
     }
 
-    /// <summary>Some public methods of .NET 10 used to be protected.</summary>
+    /// <summary>Some public methods of .NET 11 used to be protected.</summary>
     private Replacement? FindAccessible(MethodReference method, Signature signature)
     {
         var found = target.FindMethod(method.DeclaringType, signature, method.HasThis);

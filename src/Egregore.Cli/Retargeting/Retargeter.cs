@@ -4,7 +4,7 @@ using Mono.Cecil.Rocks;
 
 namespace Egregore.Cli.Retargeting;
 
-/// <summary>Rewrites assemblies for .NET 10 into assemblies for .NET Standard 2.1 that compute the same bits.</summary>
+/// <summary>Rewrites assemblies for .NET 11 into assemblies for .NET Standard 2.1 that compute the same bits.</summary>
 /// <remarks>
 /// The engine and the game take the same way, so neither has code for the older platform. Everything that differs is
 /// here and in engines/polyfills (docs/internals/netstandard.md).
@@ -13,7 +13,7 @@ internal sealed class Retargeter : IDisposable
 {
     private readonly ServerCodeStripper.Resolver _resolver;
 
-    // Finds the assemblies of .NET 10, where the other finds the libraries of the same names.
+    // Finds the assemblies of .NET 11, where the other finds the libraries of the same names.
     private readonly ServerCodeStripper.Resolver _originals;
     private readonly Polyfills _polyfills;
     private readonly TargetApi _target;

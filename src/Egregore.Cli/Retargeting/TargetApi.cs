@@ -51,7 +51,7 @@ internal sealed class TargetApi
         return other is null ? null : new(other, IsSubstitute: true);
     }
 
-    /// <summary>Whether a struct of .NET 10 has a method's interface, but does not have it in the target.</summary>
+    /// <summary>Whether a struct of .NET 11 has a method's interface, but does not have it in the target.</summary>
     public bool LacksInterface(TypeReference receiver, MethodReference method) =>
         IsExternal(receiver)
         && FindType(receiver) is { IsValueType: true, IsEnum: false } type

@@ -2,7 +2,7 @@ using Mono.Cecil;
 
 namespace Egregore.Cli.Retargeting;
 
-/// <summary>Points each reference to a type of .NET 10 at .NET Standard, at a library, or at the polyfills.</summary>
+/// <summary>Points each reference to a type of .NET 11 at .NET Standard, at a library, or at the polyfills.</summary>
 /// <remarks>A missing type gets an empty placeholder, so that compilers and linkers find all that is named.</remarks>
 internal sealed class TypeScopes(TargetApi target, Polyfills polyfills, IMetadataResolver originals, List<Gap> gaps)
 {

@@ -83,7 +83,7 @@ internal sealed class JsLibrary(Func<byte[], int, int> call, Action<byte[]> read
         (byte[]?)Call("kernelRun", kernel, input, fuelMax, outputBytesMax);
 
     /// <inheritdoc cref="Modules.ResidentKernel"/>
-    public int CallKernel(int kernel, Span<byte> input, Span<byte> output, int fuel) =>
+    public int CallKernel(int kernel, ReadOnlySpan<byte> input, Span<byte> output, int fuel) =>
         CopyTo(output, Send("kernelCall", [kernel, input.ToArray(), output.Length, fuel]));
 
     public async Task<byte[]?> LoadAsync(string key) =>

@@ -163,7 +163,9 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
 
     private async Task EndSoonAsync()
     {
-        await Task.WhenAny(_ended.Task, Task.Delay(DrainMs));
+        await _ended
+            .Task.WaitAsync(TimeSpan.FromMilliseconds(DrainMs))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _ended.TrySetResult();
         if (_poll is null)
             _transport.Input.CancelPendingRead();

@@ -63,7 +63,7 @@ public static class PlayerName
                 : IsShown(rune);
             if (!belongs)
                 continue;
-            clean.Append(rune.ToString());
+            clean.Append(char.ConvertFromUtf32(rune.Value));
             readable |= Rune.IsLetterOrDigit(rune) || IsSymbol(rune);
             marks =
                 stacked ? marks + 1

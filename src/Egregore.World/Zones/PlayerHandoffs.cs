@@ -194,7 +194,13 @@ public sealed class PlayerHandoffs
         _transactor.Db.Tables.ToArray().SelectMany(table => table.RowsOf(player).Select(row => (table, row)));
 
     /// <summary>Records where a player is. The zone is empty for this one.</summary>
-    internal void Put(PeerId player, uint number, string zone, Memory<byte> handoff = default, bool isRefused = false)
+    internal void Put(
+        PeerId player,
+        uint number,
+        string zone,
+        ReadOnlyMemory<byte> handoff = default,
+        bool isRefused = false
+    )
     {
         var row = new MovedPlayer
         {

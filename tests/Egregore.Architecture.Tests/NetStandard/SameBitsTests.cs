@@ -12,7 +12,7 @@ using Xunit.Abstractions;
 namespace Egregore.Architecture.Tests;
 
 /// <summary>
-/// Calls every member of .NET that rules may use with edge values: on .NET 10, and retargeted under a Mono that
+/// Calls every member of .NET that rules may use with edge values: on .NET 11, and retargeted under a Mono that
 /// computes floats as doubles. Each gives the same results, or the export refuses it.
 /// </summary>
 [Trait("Suite", "Full")]
@@ -76,7 +76,7 @@ public sealed class SameBitsTests(ITestOutputHelper output) : IDisposable
     private static string FindReferencePack()
     {
         var packs = Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../../packs/Microsoft.NETCore.App.Ref");
-        return Path.Combine(Directory.GetDirectories(packs, "10.*").Max()!, "ref/net10.0");
+        return Path.Combine(Directory.GetDirectories(packs, "11.*").Max()!, "ref/net11.0");
     }
 
     private static CSharpCompilation CompileHarness() =>
@@ -160,12 +160,12 @@ public sealed class SameBitsTests(ITestOutputHelper output) : IDisposable
             File.Copy(engine, PathOf(Path.GetFileName(engine)));
         }
         File.Copy(
-            NetStandard.Built("src/Egregore.Weaver", "net10.0/Egregore.Weaver.runtimeconfig.json"),
+            NetStandard.Built("src/Egregore.Weaver", "net11.0/Egregore.Weaver.runtimeconfig.json"),
             PathOf("Probes.runtimeconfig.json")
         );
         using var weaver = Process.Start(
             "dotnet",
-            [NetStandard.Built("src/Egregore.Weaver", "net10.0/Egregore.Weaver.dll"), program, references, "false"]
+            [NetStandard.Built("src/Egregore.Weaver", "net11.0/Egregore.Weaver.dll"), program, references, "false"]
         );
         weaver.WaitForExit();
         Assert.Equal(0, weaver.ExitCode);

@@ -149,7 +149,8 @@ internal sealed class Node : IDisposable
         _process.Start();
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
-        await Task.WhenAny(listens.Task, _process.WaitForExitAsync(), Task.Delay(Patience.Time));
+        Task starting = Task.WhenAny(listens.Task, _process.WaitForExitAsync()).WaitAsync(Patience.Time);
+        await starting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!listens.Task.IsCompleted)
             throw new InvalidOperationException((HasEnded ? "it ended: " : "it did not listen in time: ") + Log);
 

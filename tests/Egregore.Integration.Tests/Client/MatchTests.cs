@@ -26,8 +26,7 @@ public sealed class MatchTests
         }
 
         var cay = server.JoinAsync("Cay", Doubles);
-        await Task.WhenAny(cay, Task.Delay(1_000));
-        Assert.False(cay.IsCompleted);
+        await Assert.ThrowsAsync<TimeoutException>(() => cay.WaitAsync(TimeSpan.FromSeconds(1)));
         await server.StopAsync();
         await server.StartAgainAsync();
 

@@ -51,7 +51,7 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
     }
 
     private static string Built(string folder, string project) =>
-        Path.Combine(Guide.Root(), folder, project, "bin", "Release", "net10.0", $"{project}.dll");
+        Path.Combine(Guide.Root(), folder, project, "bin", "Release", "net11.0", $"{project}.dll");
 
     private sealed record Job(string Folder, int Seed, int Matches);
 

@@ -60,7 +60,7 @@ public sealed class CommandTests
         Assert.DoesNotContain(ApiKey, output + error, StringComparison.Ordinal);
         var lines = output
             .Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(line => JsonDocument.Parse(line).RootElement)
+            .Select(line => JsonElement.Parse(line))
             .ToArray();
         Assert.Contains(lines, line =>
             line.GetProperty("type").GetString() == "task" && line.GetProperty("lease").GetUInt64() == 5

@@ -43,6 +43,6 @@ public sealed class ViewTests
         var lines = output.ToString().TrimEnd().Split('\n');
         Assert.All(lines, line => Assert.True(line.All(c => c is >= ' ' and <= '~')));
         Assert.StartsWith("""{"type":"figures","figures":{"state":"paused",""", lines[0], StringComparison.Ordinal);
-        Assert.Equal(7, JsonDocument.Parse(lines[1]).RootElement.GetProperty("lease").GetInt32());
+        Assert.Equal(7, JsonElement.Parse(lines[1]).GetProperty("lease").GetInt32());
     }
 }

@@ -158,7 +158,7 @@ public sealed class WireGoldenTests
             )
             + "\n}\n";
         Pinned("work-wire.json", System.Text.Encoding.UTF8.GetBytes(text));
-        Assert.Equal(golden.Count, JsonDocument.Parse(text).RootElement.EnumerateObject().Count());
+        Assert.Equal(golden.Count, JsonElement.Parse(text).EnumerateObject().Count());
     }
 
     [Fact]

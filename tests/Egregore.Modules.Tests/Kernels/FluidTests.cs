@@ -34,7 +34,10 @@ public sealed class FluidTests
         }
         Assert.Equal(side * FluidInput.Full, Water(cells));
         Assert.All(cells[(side * side)..], level => Assert.Equal(0, level));
-        Assert.True(cells[..(side * side)].Max() - cells[..(side * side)].Min() < 16, "the puddle is not flat");
+        Assert.True(
+            cells.AsSpan(0, side * side).Max() - cells.AsSpan(0, side * side).Min() < 16,
+            "the puddle is not flat"
+        );
     }
 
     [Theory]

@@ -43,7 +43,7 @@ public sealed record Baseline(string Name, double Figure, bool LessIsBetter = fa
             var holds = lessIsBetter ? figure <= committed * WorseFactor : figure * WorseFactor >= committed;
             exit = holds ? exit : ExitWorse;
             var line = $"{(holds ? "ok" : "WORSE"), -6}{name}: {(object?)figure ?? "missing"}, committed {committed}";
-            await output.WriteLineAsync(line).ConfigureAwait(false);
+            await output.WriteLineAsync(line, cancellation).ConfigureAwait(false);
         }
 
         return exit;

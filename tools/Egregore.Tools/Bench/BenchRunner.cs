@@ -83,7 +83,10 @@ public sealed class BenchRunner
         if (area is not null && !_areas.ContainsKey(area))
         {
             await errors
-                .WriteLineAsync($"There is no area '{area}'. Available: {string.Join(", ", _areas.Keys)}.")
+                .WriteLineAsync(
+                    $"There is no area '{area}'. Available: {string.Join(", ", _areas.Keys)}.",
+                    cancellation
+                )
                 .ConfigureAwait(false);
             return ExitUnknownArea;
         }
@@ -111,7 +114,9 @@ public sealed class BenchRunner
             {
                 exit = ExitMissing;
             }
-            await output.WriteLineAsync(json ? measure.ToJson() : measure.ToString()).ConfigureAwait(false);
+            await output
+                .WriteLineAsync(json ? measure.ToJson() : measure.ToString(), cancellation)
+                .ConfigureAwait(false);
             await output.FlushAsync(cancellation).ConfigureAwait(false);
         }
     }

@@ -88,7 +88,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         {
             var installHint = program switch
             {
-                "node" or "npm" or "npm.cmd" => "apt-get install nodejs npm (Node.js 20 or later)",
+                "node" or "npm" or "npm.cmd" => "Node 26 or later from https://nodejs.org",
                 "ip" => "apt-get install iproute2",
                 _ => $"apt-get install {program}",
             };

@@ -65,10 +65,7 @@ public static class NodePeers
         }
         catch (Win32Exception missing)
         {
-            throw new BenchException(
-                $"{program} was not found; get Node.js 20 or later: apt-get install nodejs npm",
-                missing
-            );
+            throw new BenchException($"{program} was not found; get Node 26 or later from https://nodejs.org", missing);
         }
     }
 

@@ -44,7 +44,7 @@ internal static class PlayableMeasures
         {
             await using var node = ChildProcess.Start(
                 "node",
-                ["--experimental-websocket", "playable.mjs", url, $"{context.Repeats}", $"{megabits}", $"{rttMs}"],
+                ["playable.mjs", url, $"{context.Repeats}", $"{megabits}", $"{rttMs}"],
                 context.PeersDirectory
             );
             var json = await node.ReadAsync("{", WaitTimeout, cancellation).ConfigureAwait(false);

@@ -167,7 +167,7 @@ public sealed class RoomsArea : IBenchArea
     private static string GameOf(BenchContext context)
     {
         var path = Path.GetFullPath(
-            Path.Combine(context.PeersDirectory, "../../../samples/CoinRush/bin/Release/net10.0/CoinRush.dll")
+            Path.Combine(context.PeersDirectory, "../../../samples/CoinRush/bin/Release/net11.0/CoinRush.dll")
         );
         return File.Exists(path)
             ? path

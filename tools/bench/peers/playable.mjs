@@ -2,7 +2,7 @@
 // game. A page is playable when it draws that player; both pages accept key input by then. Prints one JSON line:
 //   {"ours": [{"seconds", "bytes", "socketBytes"}], "peer": [...]}
 //
-//   node --experimental-websocket playable.mjs URL RUNS MBIT_PER_SECOND RTT_MS
+//   node playable.mjs URL RUNS MBIT_PER_SECOND RTT_MS
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';

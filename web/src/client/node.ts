@@ -21,8 +21,6 @@ const FRAME_MS = 16;
 export async function connect(server: string | URL, options: ConnectOptions = {}): Promise<World> {
   if (!/^https?:\/\//.test(String(server)))
     throw new EgregoreError('bad-arguments', `server is '${server}'; it must be an http or https address.`);
-  if (!globalThis.WebSocket)
-    throw new EgregoreError('no-websocket', 'There is no WebSocket: use Node 22, or pass --experimental-websocket.');
   const progress = new Progress(options.timeoutMs ?? TIMEOUT_MS, options.onStatus, options.signal);
   try {
     return await Promise.race([enter(String(server), options, progress), progress.timeout]);

@@ -28,6 +28,7 @@ interface Resources {
 
 interface ModuleConfig {
   onAbort(reason: unknown): void;
+  onConfigLoaded(config: { resources: Resources }): void;
   onDownloadResourceProgress(files: number): void;
   preRun: ((module: Emscripten) => void)[];
 }
@@ -39,7 +40,6 @@ interface Emscripten {
 
 interface DotnetBuilder {
   withConfig(config: object): DotnetBuilder;
-  withOnConfigLoaded(change: (config: { resources: Resources }) => void): DotnetBuilder;
   withModuleConfig(config: Partial<ModuleConfig>): DotnetBuilder;
   withResourceLoader(load: (type: string, name: string, url: string) => Promise<Response> | undefined): DotnetBuilder;
   create(): Promise<DotnetRuntime>;
@@ -72,10 +72,12 @@ export async function bootTab({ game, folder, loader, options }: Page, imports: 
       .withResourceLoader((type, _name, url) =>
         type === 'dotnetwasm' ? compileNative(url, fromCdn(game, url)) : fromCdn(game, url),
       )
-      .withOnConfigLoaded(({ resources }) => {
-        forgetFailures(resources);
-        addGame(resources, game.files, game.onDemand);
-        steps = resources.assembly.length + (resources.coreAssembly?.length ?? 0) + RUNTIME_STEPS;
+      .withModuleConfig({
+        onConfigLoaded: ({ resources }) => {
+          forgetFailures(resources);
+          addGame(resources, game.files, game.onDemand);
+          steps = resources.assembly.length + (resources.coreAssembly?.length ?? 0) + RUNTIME_STEPS;
+        },
       })
       .withConfig({ maxParallelDownloads: DOWNLOADS_MAX })
       .withModuleConfig({ preRun: [pauseForFrame] })

@@ -24,10 +24,8 @@ internal sealed class HomeAccounts(HomeRegion home, TimeProvider time) : Account
     public async Task<DeviceAccount?> FindAsync(PeerId device)
     {
         var asking = AskAsync(device);
-        if (Recall(device) is not null)
-            await Task.WhenAny(asking, Task.Delay(KnownDeviceWait, time));
-        else
-            await asking;
+        Task waiting = Recall(device) is null ? asking : asking.WaitAsync(KnownDeviceWait, time);
+        await waiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return (asking.IsCompleted ? await asking : null) ?? Recall(device);
     }
 

@@ -18,7 +18,5 @@ await build({
   build: { ssr: fileURLToPath(new URL('hosted-matches.ts', import.meta.url)), outDir: folder, emptyOutDir: false },
 });
 writeFileSync(`${folder}/package.json`, '{ "type": "module" }');
-// Node 20 has no WebSocket, of which the client needs only this constant.
-globalThis.WebSocket ??= { OPEN: 1 };
 const { playMatches } = await import(pathToFileURL(`${folder}/hosted-matches.js`));
 process.stdout.write(JSON.stringify(await playMatches(folder, seed, matches)), () => process.exit());

@@ -10,7 +10,7 @@ internal static class NodeScript
     /// <summary>Runs a script in the folder <c>web</c>, with JSON as its standard input and output.</summary>
     public static async Task<T> RunAsync<T>(string script, object input)
     {
-        var start = new ProcessStartInfo("node", ["--experimental-websocket", script])
+        var start = new ProcessStartInfo("node", [script])
         {
             WorkingDirectory = Path.Combine(Guide.Root(), "web"),
             RedirectStandardInput = true,

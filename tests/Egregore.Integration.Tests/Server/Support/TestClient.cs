@@ -176,7 +176,8 @@ internal sealed class TestClient : IAsyncDisposable
         {
             var tick = LineGame.Clock.TickAt(server.Time.GetUtcNow().ToUnixTimeMilliseconds()) + 2;
             await SendAsync(Kind.Inputs, LineGame.Inputs(input), sequence: (uint)tick);
-        } while (await Task.WhenAny(until, Task.Delay(50)) != until);
+            await until.WaitAsync(TimeSpan.FromMilliseconds(50)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        } while (!until.IsCompleted);
         await until;
     }
 

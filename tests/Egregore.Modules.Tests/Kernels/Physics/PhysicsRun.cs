@@ -55,7 +55,7 @@ internal sealed record PhysicsRun(long Code, long Fuel, byte[] Output)
             [
                 .. lines
                     .Split('\n', StringSplitOptions.RemoveEmptyEntries)
-                    .Select(line => JsonDocument.Parse(line).RootElement)
+                    .Select(line => JsonElement.Parse(line))
                     .Select(answer => new PhysicsRun(
                         answer.GetProperty("code").GetInt64(),
                         long.Parse(

@@ -70,7 +70,7 @@ internal sealed record WorldSetup(bool IsRts, int Players)
         return traffic;
 
         string[] Node(string script, params string[] arguments) =>
-            ["node", "--experimental-websocket", Path.Combine(context.PeersDirectory, script), .. arguments];
+            ["node", Path.Combine(context.PeersDirectory, script), .. arguments];
 
         string Grounds() =>
             JsonSerializer.Serialize(

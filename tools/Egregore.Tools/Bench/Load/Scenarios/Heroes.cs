@@ -78,8 +78,7 @@ internal sealed class ColyseusHeroes(BenchContext context, bool isCrowd) : Heroe
 {
     public override string Title => "Colyseus";
 
-    protected override string[] ProbeCommand =>
-        ["node", "--experimental-websocket", Path.Combine(context.PeersDirectory, "crowd-colyseus.mjs")];
+    protected override string[] ProbeCommand => ["node", Path.Combine(context.PeersDirectory, "crowd-colyseus.mjs")];
 
     public override string[] Command(string folder)
     {
