@@ -27,7 +27,7 @@ internal sealed class CallGraph
     public CallGraph(ModuleDefinition module)
     {
         _module = module;
-        Methods = [.. module.GetTypes().SelectMany(type => type.Methods).Where(method => method.HasBody)];
+        Methods = [.. module.GetTypes().SelectMany(type => type.Methods).Where(HasCode)];
         foreach (var method in Methods)
         {
             _callees[method] = [];
@@ -85,6 +85,9 @@ internal sealed class CallGraph
     /// <summary>Whether it is declared in the assembly that is being woven.</summary>
     public bool IsInModule(TypeReference type) => type is not ArrayType && type.Scope == _module;
 
+    /// <summary>An <c>[UnsafeAccessor]</c> has an empty body, which the runtime fills.</summary>
+    private static bool HasCode(MethodDefinition method) => method.Body?.Instructions.Count > 0;
+
     private void Read(MethodDefinition caller, Instruction instruction)
     {
         if (instruction.OpCode.Code == Code.Calli)
@@ -104,13 +107,13 @@ internal sealed class CallGraph
             }
             return;
         }
-        if (own is { HasBody: true })
+        if (own is not null && HasCode(own))
         {
             _callees[caller].Add(own);
         }
         var isKnown = own is null
             ? Inert.Contains(target.DeclaringType.FullName) || target.FullName == "System.Void System.Object::.ctor()"
-            : own.HasBody && (!own.IsVirtual || own.IsFinal);
+            : HasCode(own) && (!own.IsVirtual || own.IsFinal);
         if (!isKnown)
         {
             _callsUnknownCode.Add(caller);

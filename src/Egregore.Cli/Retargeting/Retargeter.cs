@@ -75,6 +75,7 @@ internal sealed class Retargeter : IDisposable
             InlineArrays.Expand(type);
             CovariantReturns.Convert(type);
             RemoveMissingInterfaces(type);
+            UnsafeAccessors.Implement(type, Gaps);
             foreach (var body in type.Methods.Where(method => method.HasBody).Select(method => method.Body))
             {
                 body.SimplifyMacros();

@@ -155,7 +155,8 @@ internal sealed class ClientCode(HashSet<string> rules, HashSet<string> librarie
             return;
         if (ServerCodeStripper.IsSecret(method))
             Stripped.Add(method);
-        else if (method.HasBody)
+        // The runtime writes the body of an [UnsafeAccessor].
+        else if (method.Body?.Instructions.Count > 0)
             _pending.Enqueue(method);
     }
 

@@ -35,6 +35,8 @@ public sealed class RetargetingTests
             using var module = ModuleDefinition.ReadModule(new MemoryStream(file.Value));
             var absent = module.AssemblyReferences.Where(one => !files.ContainsKey(one.Name + ".dll"));
             Assert.Equal(["netstandard"], absent.Select(one => one.Name).Distinct());
+            var methods = module.GetTypes().SelectMany(type => type.Methods);
+            Assert.DoesNotContain(methods, method => method.Body is { Instructions.Count: 0 });
         });
     }
 }
