@@ -57,8 +57,6 @@ public static class Floats
 
     public static double Round(double x) => Round(x, MidpointRounding.ToEven);
 
-    public static double Round(double x, int digits) => Round(x, digits, MidpointRounding.ToEven);
-
     public static double Round(double x, MidpointRounding mode)
     {
         var (whole, size) = (Math.Truncate(x), Math.Abs(x - Math.Truncate(x)));
@@ -74,16 +72,6 @@ public static class Floats
         };
         return CopySign(Math.Abs(whole) + (isAway ? 1 : 0), x);
     }
-
-    public static double Round(double x, int digits, MidpointRounding mode)
-    {
-        var scale = PowerOfTen(digits, digitsMax: 15);
-        return Math.Abs(x) < 1e16 ? Round(x * scale, mode) / scale : x;
-    }
-
-    public static double DegreesToRadians(double degrees) => degrees * Math.PI / 180;
-
-    public static double RadiansToDegrees(double radians) => radians * 180 / Math.PI;
 
     public static bool IsInteger(double x) => double.IsFinite(x) && x == Math.Truncate(x);
 
@@ -113,19 +101,7 @@ public static class Floats
 
     public static float Round(float x) => (float)Round((double)x);
 
-    public static float Round(float x, int digits) => Round(x, digits, MidpointRounding.ToEven);
-
     public static float Round(float x, MidpointRounding mode) => (float)Round((double)x, mode);
-
-    public static float Round(float x, int digits, MidpointRounding mode)
-    {
-        var scale = (float)PowerOfTen(digits, digitsMax: 6);
-        return Math.Abs(x) < 1e8f ? Round(x * scale, mode) / scale : x;
-    }
-
-    public static float DegreesToRadians(float degrees) => degrees * MathF.PI / 180;
-
-    public static float RadiansToDegrees(float radians) => radians * 180 / MathF.PI;
 
     public static bool IsInteger(float x) => IsInteger((double)x);
 
@@ -134,16 +110,6 @@ public static class Floats
     private static double FromBits(long bits) => BitConverter.Int64BitsToDouble(bits);
 
     private static double PowerOfTwo(int exponent) => FromBits((long)(exponent + ExponentMax) << FractionBits);
-
-    private static double PowerOfTen(int digits, int digitsMax)
-    {
-        if (digits < 0 || digits > digitsMax)
-            throw new ArgumentOutOfRangeException(nameof(digits), $"Round to 0 to {digitsMax} digits.");
-        var power = 1.0;
-        for (var i = 0; i < digits; i++)
-            power *= 10;
-        return power;
-    }
 }
 
 /// <summary>Unlike <c>Math.Clamp</c>, these return a bound that is not a number.</summary>

@@ -7,8 +7,8 @@ internal static class AllowedApis
 {
     /// <summary>Functions whose result IEEE 754 defines exactly, or that .NET builds from those.</summary>
     private const string Exact =
-        "Abs BigMul BitDecrement BitIncrement Ceiling Clamp CopySign DegreesToRadians DivRem Floor IEEERemainder ILogB "
-        + "Max MaxMagnitude MaxNumber Min MinMagnitude MinNumber RadiansToDegrees Round ScaleB Sign Sqrt Truncate";
+        "Abs BigMul BitDecrement BitIncrement Ceiling Clamp CopySign DivRem Floor IEEERemainder ILogB "
+        + "Max MaxMagnitude MaxNumber Min MinMagnitude MinNumber Round ScaleB Sign Sqrt Truncate";
 
     private const string Value = ".ctor op_* Equals CompareTo ToString TryFormat Parse TryParse Deconstruct";
 

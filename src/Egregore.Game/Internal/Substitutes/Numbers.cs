@@ -54,6 +54,19 @@ public static class Numbers
 
     public static double Lerp(double from, double to, double amount) => (from * (1 - amount)) + (to * amount);
 
+    public static double DegreesToRadians(double degrees) => degrees * Math.PI / 180;
+
+    public static double RadiansToDegrees(double radians) => radians * 180 / Math.PI;
+
+    public static double Round(double x, int digits) => Round(x, digits, MidpointRounding.ToEven);
+
+    /// <summary>Scales, rounds and scales back, as .NET did before version 11, and as Unity does.</summary>
+    public static double Round(double x, int digits, MidpointRounding mode)
+    {
+        var scale = PowerOfTen(digits, digitsMax: 15);
+        return Math.Abs(x) < 1e16 ? Math.Round(x * scale, mode) / scale : x;
+    }
+
     public static float Sin(float x) => (float)Sin((double)x);
 
     public static float Cos(float x) => (float)Cos((double)x);
@@ -92,6 +105,18 @@ public static class Numbers
 
     public static float Lerp(float from, float to, float amount) => (from * (1 - amount)) + (to * amount);
 
+    public static float DegreesToRadians(float degrees) => degrees * MathF.PI / 180;
+
+    public static float RadiansToDegrees(float radians) => radians * 180 / MathF.PI;
+
+    public static float Round(float x, int digits) => Round(x, digits, MidpointRounding.ToEven);
+
+    public static float Round(float x, int digits, MidpointRounding mode)
+    {
+        var scale = (float)PowerOfTen(digits, digitsMax: 6);
+        return Math.Abs(x) < 1e8f ? MathF.Round(x * scale, mode) / scale : x;
+    }
+
     public static uint ToUInt(double x) => (uint)Math.Clamp(DeterministicMath.ToLong(x), 0, uint.MaxValue);
 
     public static ulong ToULong(double x) =>
@@ -107,5 +132,15 @@ public static class Numbers
     {
         var log = Log(x, radix);
         return Pow(radix, Math.Round(log)) == x ? Math.Round(log) : log;
+    }
+
+    private static double PowerOfTen(int digits, int digitsMax)
+    {
+        if (digits < 0 || digits > digitsMax)
+            throw new ArgumentOutOfRangeException(nameof(digits), $"Round to 0 to {digitsMax} digits.");
+        var power = 1.0;
+        for (var i = 0; i < digits; i++)
+            power *= 10;
+        return power;
     }
 }
