@@ -29,6 +29,15 @@ public static class Lists
         return false;
     }
 
+    /// <summary>The compiler chooses these for an array, in place of LINQ's.</summary>
+    public static T? Min<T>(ReadOnlySpan<T> items) => Extreme(items, Comparer<T>.Default, sign: -1);
+
+    public static T? Min<T>(ReadOnlySpan<T> items, IComparer<T>? comparer) => Extreme(items, comparer, sign: -1);
+
+    public static T? Max<T>(ReadOnlySpan<T> items) => Extreme(items, Comparer<T>.Default, sign: 1);
+
+    public static T? Max<T>(ReadOnlySpan<T> items, IComparer<T>? comparer) => Extreme(items, comparer, sign: 1);
+
     public static bool SequenceEqual<T>(ReadOnlySpan<T> a, ReadOnlySpan<T> b, IEqualityComparer<T>? comparer)
     {
         var equal = 0;
@@ -92,6 +101,22 @@ public static class Lists
         }
 
         return -1;
+    }
+
+    /// <summary>The first of the smallest or the largest items. As in .NET, nulls are skipped.</summary>
+    private static T? Extreme<T>(ReadOnlySpan<T> items, IComparer<T>? comparer, int sign)
+    {
+        if (items.IsEmpty)
+            return default(T) is null ? default : throw new InvalidOperationException("The span is empty.");
+        comparer ??= Comparer<T>.Default;
+        var best = items[0];
+        foreach (var item in items[1..])
+        {
+            if (item is not null && (best is null || Math.Sign(comparer.Compare(item, best)) == sign))
+                best = item;
+        }
+
+        return best;
     }
 
     /// <summary>On every runtime, the array is a list's first field.</summary>

@@ -26,7 +26,12 @@ internal readonly record struct Digits(string Text, int Point)
         if (value == 0)
             return new("", 0);
         var exponent = Floats.ILogB(value) - 52;
-        var whole = new BigInteger(Floats.ScaleB(Math.Abs(value), -exponent));
+        return Of(new BigInteger(Floats.ScaleB(Math.Abs(value), -exponent)), exponent);
+    }
+
+    /// <summary>A whole number times a power of two.</summary>
+    public static Digits Of(BigInteger whole, int exponent)
+    {
         var scaled = exponent >= 0 ? whole << exponent : whole * BigInteger.Pow(5, -exponent);
         var digits = scaled.ToString(CultureInfo.InvariantCulture);
         return Of(digits, digits.Length + Math.Min(exponent, 0));

@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Numerics;
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Egregore.Polyfills;
 
@@ -55,6 +57,11 @@ public static class DoubleParsing
     /// <summary>Returns null if the text is not a number.</summary>
     internal static double? Read(string? text, NumberStyles style, bool isSingle)
     {
+        if (
+            (style & ~NumberStyles.Float) == NumberStyles.AllowHexSpecifier
+            && style.HasFlag(NumberStyles.AllowExponent)
+        )
+            return text is null ? null : ReadHexadecimal(text, style, isSingle);
         // Mono knows the syntax, but would refuse a number that overflows.
         var shape = text is null ? null : string.Concat(text.Select(one => char.IsAsciiDigit(one) ? '0' : one));
         var isNumber = double.TryParse(shape, style, CultureInfo.InvariantCulture, out var zero) && zero == 0;
@@ -75,6 +82,30 @@ public static class DoubleParsing
         var size = Digits.Of(digits.ToString(), (point ?? digits.Length) + exponent).ToFloat(isSingle);
         var isNegative = parts[0].IndexOfAny(['-', '(']) >= 0 || parts[^1].EndsWith('-');
         return isNegative ? -size : size;
+    }
+
+    /// <summary>As in <c>0x1.8p3</c>.</summary>
+    private static double? ReadHexadecimal(string text, NumberStyles style, bool isSingle)
+    {
+        // Beyond this power of two, and four more for each digit, every float is 0 or infinite.
+        const int PowerMax = 1_100;
+        var start =
+            Allowed(NumberStyles.AllowLeadingWhite, "[ \t-\r]*") + Allowed(NumberStyles.AllowLeadingSign, "[+-]?");
+        var point = Allowed(NumberStyles.AllowDecimalPoint, @"(?:\.(?<fraction>[0-9a-fA-F]*))?");
+        var end = Allowed(NumberStyles.AllowTrailingWhite, "[ \t-\r]*");
+        var parts = Regex
+            .Match(text, $@"^({start})0[xX](?<whole>[0-9a-fA-F]*){point}[pP]([+-]?[0-9]+){end}\0*\z")
+            .Groups;
+        var digits = parts["whole"].Value + parts["fraction"].Value;
+        if (digits.Length == 0)
+            return ReadName(text.Trim().ToUpperInvariant());
+        var bound = PowerMax + (4 * digits.Length);
+        var power = Math.Clamp(ReadExponent(parts[2].Value) - (4 * parts["fraction"].Length), -bound, bound);
+        var whole = BigInteger.Parse("0" + digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+        var size = Digits.Of(whole, power).ToFloat(isSingle);
+        return parts[1].Value.EndsWith('-') ? -size : size;
+
+        string Allowed(NumberStyles flag, string pattern) => style.HasFlag(flag) ? pattern : "";
     }
 
     private static int ReadExponent(string text)

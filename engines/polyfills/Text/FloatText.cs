@@ -65,8 +65,26 @@ public static class FloatText
             'P' => $"{sign}{Fixed(Digits.Of(exact.Text, exact.Point + 2), precision ?? 2, hasGroups: true)} %",
             'C' when sign.Length > 0 => $"(¤{Fixed(exact, precision ?? 2, hasGroups: true)})",
             'C' => $"¤{Fixed(exact, precision ?? 2, hasGroups: true)}",
+            'X' when letter == 'E' => sign + Hexadecimal(Math.Abs(value), precision),
+            'X' => sign + Hexadecimal(Math.Abs(value), precision).ToLowerInvariant(),
             _ => throw new FormatException("Format specifier was invalid."),
         };
+    }
+
+    /// <summary>As in <c>0X1.8P+3</c>. Without a precision, it has all digits but trailing zeros.</summary>
+    private static string Hexadecimal(double size, int? precision)
+    {
+        const int DigitsMax = 13;
+        var count = Math.Min(precision ?? DigitsMax, DigitsMax);
+        var exponent = size == 0 ? 0 : Floats.ILogB(size);
+        var scaled = (long)Floats.Round(Floats.ScaleB(size, (4 * count) - exponent));
+        // Rounding has carried into the first digit, which .NET leaves at 2 only if no other follows.
+        if (count > 0 && scaled >> (4 * count) == 2)
+            (scaled, exponent) = (scaled / 2, exponent + 1);
+        var digits = scaled.ToString("X", CultureInfo.InvariantCulture).PadLeft(count + 1, '0');
+        var fraction = precision is { } width ? digits[1..].PadRight(width, '0') : digits[1..].TrimEnd('0');
+        var power = exponent.ToString("+0;-0", CultureInfo.InvariantCulture);
+        return $"0X{digits[0]}{(fraction.Length > 0 ? "." : "")}{fraction}P{power}";
     }
 
     private static Digits Shortest(double value, bool isSingle)
@@ -117,8 +135,6 @@ public static class FloatText
         var size = Math.Min(digits.ToFloat(isSingle: false), double.MaxValue);
         var sections = format.Count(letter => letter == ';') + 1;
         var text = (sections > 1 && sign.Length > 0 ? -size : size).ToString(format, CultureInfo.InvariantCulture);
-        // What rounds to zero takes the first section, unless there is a third.
-        var isInFirst = sections == 1 || (sections == 2 && text == 0.0.ToString(format, CultureInfo.InvariantCulture));
-        return isInFirst && text.Length > 0 ? sign + text : text;
+        return sections == 1 && text.Length > 0 ? sign + text : text;
     }
 }

@@ -21,9 +21,10 @@ internal sealed record Gap(string Assembly, string User, string Name, string Dif
     public static string NameOf(MemberReference member)
     {
         var name = $"{member.DeclaringType.GetElementType().FullName}.{member.Name}";
-        return member is MethodReference method
-            ? $"{name}({string.Join(", ", method.Parameters.Select(one => NameOf(one.ParameterType)))})"
-            : name;
+        if (member is not MethodReference method)
+            return name;
+        var call = $"{name}({string.Join(", ", method.Parameters.Select(one => NameOf(one.ParameterType)))})";
+        return method.Name == "op_Explicit" ? $"{call} to {NameOf(method.ReturnType)}" : call;
     }
 
     /// <summary>The method as its author has named it, also for a lambda or a state machine in it.</summary>

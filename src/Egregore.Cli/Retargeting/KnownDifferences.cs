@@ -11,6 +11,7 @@ internal static class KnownDifferences
     private const string Parse = "it accepts other texts; use int.Parse, long.Parse or double.Parse without a style";
     private const string Format = "it writes some values otherwise; use an interpolated string";
     private const string Tables = "its Unicode tables are older; use a method that takes one char, or one of string";
+    private const string Rounding = "it rounds otherwise; keep the value in one type, or convert a whole number";
     private const string Edges =
         "it treats empty, null or invalid arguments otherwise; use another overload, or a loop";
 
@@ -24,6 +25,10 @@ internal static class KnownDifferences
         (@"Numerics\.Matrix3x2\.CreateScale\(.+, Vector2\)", "it rounds otherwise; multiply with CreateTranslation"),
         (@"(Math|Decimal)\.Round\(Decimal.*MidpointRounding", "it lacks the directed modes; use Floor or Ceiling"),
         (@"Convert\.To(Single\(UInt64|Decimal\(String|SByte\(String)", "it differs for some values; cast or parse"),
+        (@"(Decimal|Numerics\.BigInteger)\.op_Explicit\(\w+\) to (Single|Double)", Rounding),
+        (@"Decimal\.((op_Explicit|\.ctor)\((Single|Double)\)|To(Single|Double))", Rounding),
+        (@"Convert\.To(Decimal\((Single|Double|Object)|(Single|Double)\(Decimal)", Rounding),
+        (@"Threading\.Interlocked\.(And|Or)\(T", Edges),
         (@"(Decimal|Numerics\.BigInteger)\.(Try)?Parse|\w+\.(Try)?Parse\(.*Byte>", Parse),
         (@"(S?Byte|U?Int\d+)\.(Try)?Parse\(.*NumberStyles|Enum\.TryParse\(Type", Parse),
         (@"(?!Single|Double)[\w.]+\.TryFormat|\w+\.TryFormat\(Span<Byte>", Format),
@@ -31,7 +36,8 @@ internal static class KnownDifferences
         (@"Text\.StringBuilder\.(AppendFormat|AppendJoin\(.*Object|Insert\(Int32, (?!String|Char|Bool|Read))", Format),
         (@"(Char|Globalization\.CharUnicodeInfo)\.(Is(?!\w*Surrogate)|Get)\w+\((String, )?Int32", Tables),
         (@"(Char|Globalization\.CharUnicodeInfo)\.Get\w+Value", Tables),
-        (@"MemoryExtensions\.To(Upper|Lower)", Tables),
+        (@"MemoryExtensions\.To(Upper|Lower)|[\w.]+\.To(Upper|Lower)Ordinal", Tables),
+        (@"String\.(StartsWith|EndsWith|LastIndexOf)\(Char.*StringComparison", Edges),
         (@"String\.(Compare\(String, Int32|Replace\(.*CultureInfo|LastIndexOf\(String, Int32)", Edges),
         (
             @"MemoryExtensions\.((Last)?IndexOfAny\(|LastIndexOf\(|\w+InRange\(|(IndexOf|StartsWith|EndsWith)\(Span)",

@@ -65,7 +65,7 @@ public sealed class SameBitsTests(ITestOutputHelper output) : IDisposable
             return $"{probes[number].Name}\n  .NET: {one}\n  Mono: {other}\n";
         });
         Assert.InRange(compared.Length, ComparedMin, int.MaxValue);
-        Assert.True(different is [], string.Concat(differences.Take(20)));
+        Assert.True(different is [], string.Concat(differences.Take(200)));
         Assert.DoesNotContain(refused, number =>
             probes[number].Name.StartsWith("Scenarios.", StringComparison.Ordinal)
         );

@@ -179,6 +179,7 @@ internal static class Edges
         "C",
         "D3",
         "X",
+        "x1",
         "B",
         "0.##",
         "00.0",

@@ -59,6 +59,17 @@ internal static class Scenarios
         }
     }
 
+    public static void FloatsInHexadecimal(ReducerContext ctx, int seed)
+    {
+        const System.Globalization.NumberStyles Style = System.Globalization.NumberStyles.HexFloat;
+        var culture = System.Globalization.CultureInfo.InvariantCulture;
+        var number = BitConverter.UInt64BitsToDouble(new Dice(seed).NextBits());
+        var text = number.ToString($"x{seed % 16}", culture);
+        Out(
+            (text, number.ToString("X", culture), double.Parse(text, Style, culture), float.Parse(text, Style, culture))
+        );
+    }
+
     public static void Unicode(ReducerContext ctx, int seed)
     {
         var letters = Enumerable.Range(256 * seed, 256).Select(value => (char)value).ToArray();
@@ -145,6 +156,7 @@ internal static class Scenarios
         );
         items.Sort((a, b) => a.Key - b.Key);
         Out((items, items.Count > 0 ? items.MaxBy(item => item.Key) : default));
+        Out(seed > 0 ? (keys.Min(), keys.Max(), numbers.Min(), numbers.Max()) : default);
     }
 
     public static void Language(ReducerContext ctx, int seed)
@@ -171,6 +183,16 @@ internal static class Scenarios
 
         static string Longest(params ReadOnlySpan<string> texts) => texts.ToArray().MaxBy(text => text.Length)!;
     }
+
+    public static void Accessors(ReducerContext ctx, int seed)
+    {
+        var coin = new Coin(0);
+        SetValue(coin, seed);
+        Out(coin.Value);
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "set_Value")]
+    private static extern void SetValue(Coin coin, int value);
 
     private sealed record Shot(Vector2 At, double Speed);
 
