@@ -33,12 +33,14 @@ public sealed class EgregoreServer : IAsyncDisposable
 {
     private readonly WebApplication _app;
     private readonly Succession? _succession;
+    private readonly ServiceFailures _failures;
     private bool _isAbandoned;
 
     private EgregoreServer(WebApplication app)
     {
         _app = app;
         _succession = app.Services.GetService<Succession>();
+        _failures = app.Services.GetRequiredService<ServiceFailures>();
         var addresses = app
             .Services.GetRequiredService<IServer>()
             .Features.GetRequiredFeature<IServerAddressesFeature>()
@@ -189,7 +191,7 @@ public sealed class EgregoreServer : IAsyncDisposable
             );
         }
 
-        await stopped;
+        await _failures.AwaitStopAsync(stopped);
     }
 
     /// <summary>Notifies the clients, persists pending transactions, and stops the server.</summary>
@@ -197,7 +199,7 @@ public sealed class EgregoreServer : IAsyncDisposable
     {
         if (_isAbandoned)
             return;
-        await _app.StopAsync();
+        await _failures.AwaitStopAsync(_app.StopAsync());
         await _app.DisposeAsync();
         _succession?.Unregister();
     }

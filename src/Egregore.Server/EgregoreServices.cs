@@ -140,7 +140,7 @@ public static class EgregoreServices
         services.TryAddSingleton(modules);
         foreach (var module in modules)
             module.ConfigureServices(services);
-        services.AddHostedService<ServiceFailures>();
+        services.AddSingleton<ServiceFailures>().AddHostedService(s => s.GetRequiredService<ServiceFailures>());
         services.AddHostedService<ReputationPersistence>();
         AddConsole(services);
         services.TryAddSingleton<MainWorld>();

@@ -1,8 +1,8 @@
 namespace Egregore.Server.Hosting;
 
 /// <summary>
-/// .NET stops an application whose background service has thrown, but lets it exit with 0, so that no service manager
-/// restarts it. This logs the exception, and sets <see cref="ExitCodes.Fault"/>.
+/// .NET stops an application whose background service has thrown, and then throws that exception again, which aborts
+/// the process. This logs it, and sets <see cref="ExitCodes.Fault"/>, so that the default server can exit in order.
 /// </summary>
 internal sealed partial class ServiceFailures(
     IServiceProvider services,
@@ -10,6 +10,8 @@ internal sealed partial class ServiceFailures(
     ILogger<ServiceFailures> log
 ) : IHostedService
 {
+    private volatile bool _hasReported;
+
     public Task StartAsync(CancellationToken cancellationToken)
     {
         lifetime.ApplicationStopping.Register(Report);
@@ -17,6 +19,19 @@ internal sealed partial class ServiceFailures(
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Waits until the application has stopped, without the exception of a service that has failed.</summary>
+    public async Task AwaitStopAsync(Task stopping)
+    {
+        try
+        {
+            await stopping;
+        }
+        catch (Exception) when (_hasReported)
+        {
+            // The log and the exit code have it.
+        }
+    }
 
     private void Report()
     {
@@ -26,6 +41,7 @@ internal sealed partial class ServiceFailures(
                 continue;
             LogFailed(log, service.GetType().Name, exception);
             Environment.ExitCode = ExitCodes.Fault;
+            _hasReported = true;
         }
     }
 
