@@ -20,9 +20,7 @@ internal static class HostProgram
         List<Assembly> engine = [context.LoadFromAssemblyName(new(Worker))];
         for (var i = 0; i < engine.Count; i++)
         {
-            var used = engine[i]
-                .GetReferencedAssemblies()
-                .Where(name => name.Name!.Split('.') is ["Egregore", ..] or ["Microsoft", "Extensions", ..]);
+            var used = engine[i].GetReferencedAssemblies().Where(name => name.Name!.Split('.') is ["Egregore", ..]);
             engine.AddRange([.. used.Select(context.LoadFromAssemblyName).Except(engine)]);
         }
 

@@ -26,6 +26,7 @@ internal sealed class BrowserFramework(List<BrowserAssembly> files) : IAssemblyR
         "System.Runtime.InteropServices",
         "System.Runtime.InteropServices.JavaScript",
         "System.Security.Cryptography",
+        "System.Threading",
     ];
 
     private readonly Dictionary<string, AssemblyDefinition?> _read = [];
@@ -35,8 +36,10 @@ internal sealed class BrowserFramework(List<BrowserAssembly> files) : IAssemblyR
     {
         // In a self-contained program, the game is in the same folder.
         var path = Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), name + ".dll");
-        var isOwn = name.Split('.') is ["System" or "netstandard" or "mscorlib", ..] or ["Microsoft", "CSharp"];
-        return isOwn && File.Exists(path) ? path : null;
+        var parts = name.Split('.');
+        var isSystem = parts is ["System" or "netstandard" or "mscorlib", ..];
+        var isMicrosoft = parts is ["Microsoft", "CSharp"] or ["Microsoft", "Extensions", not "AI", ..];
+        return (isSystem || isMicrosoft) && File.Exists(path) ? path : null;
     }
 
     /// <summary>The files of .NET that the game's assemblies need beside the generic browser program.</summary>
