@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Egregore.Server.Core.Loop;
 
 namespace Egregore.Server.Hosting;
@@ -59,12 +60,7 @@ internal sealed class LoopThread : IScheduler, IDisposable
         using var sender = _sender;
         while (true)
         {
-            var waitMs = Timeout.Infinite;
-            foreach (var loop in _loops)
-            {
-                if (loop.WaitMs() is >= 0 and var due && (waitMs < 0 || due < waitMs))
-                    waitMs = due;
-            }
+            var waitMs = ShortestWaitMs();
             lock (_gate)
             {
                 if (!_woken && !_stop && waitMs != 0)
@@ -77,6 +73,21 @@ internal sealed class LoopThread : IScheduler, IDisposable
         }
     }
 
+    /// <remarks>The frame of <see cref="Run"/> never ends, so its variables would keep closed worlds alive.</remarks>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private int ShortestWaitMs()
+    {
+        var waitMs = Timeout.Infinite;
+        foreach (var loop in _loops)
+        {
+            if (loop.WaitMs() is >= 0 and var due && (waitMs < 0 || due < waitMs))
+                waitMs = due;
+        }
+
+        return waitMs;
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private void RunRound()
     {
         var least = TimeSpan.MaxValue;
