@@ -119,6 +119,7 @@ public sealed class GameErrorTests
     [InlineData("EGGAME021", "ReadOnlyMemory<int>", "ReadOnlyMemory<int> |X")]
     [InlineData("EGGAME005", "X can change", "Open |X")]
     [InlineData("EGGAME005", "Hiding", "Hiding |X")]
+    [InlineData("EGGAME005", "closed record Either", "Either |X")]
     [InlineData("EGGAME006", "remove the ? or the default", "bool? |X = true")]
     [InlineData("EGGAME006", "X cannot have this default", "string |X = null!")]
     [InlineData("EGGAME006", "X cannot have this default", "int? |X = 5")]
@@ -133,6 +134,7 @@ public sealed class GameErrorTests
             public class Open { public int X { get; set; } }
             public record Tool(int X);
             public record Axe(int X) : Tool(X);
+            public union Either(int, string);
             public readonly record struct Hiding(int X) { private readonly int _y = 3; }
             """;
         Check(id, says, InGame($"[Table] public partial record Row([Key] int Id, {fields});") + Types);

@@ -44,6 +44,11 @@ internal sealed record RecordShape(string Constructor, Part[] Parts, int Paramet
             var raw = axes.Select(axis => Part.Of(axis) with { Member = "Raw" + GameNames.Pascal(axis.Name) });
             return new(TypeNames.Position + ".FromRaw", [.. raw], axes.Length);
         }
+        if (type.IsUnion)
+        {
+            advice = $"declare 'closed record {type.Name}' in place of the union, and derive its cases from that";
+            return null;
+        }
         // The compiler does not see the private fields of a library's class.
         var isOpaque = type is { IsReferenceType: true, IsRecord: false, DeclaringSyntaxReferences.IsEmpty: true };
         if (
