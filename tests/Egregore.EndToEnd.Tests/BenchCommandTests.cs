@@ -30,7 +30,7 @@ public sealed class BenchCommandTests
         var line = JsonSerializer.Deserialize<JsonElement>(output);
         Assert.Equal("rooms", line.GetProperty("name").GetString());
         Assert.Equal(JsonValueKind.Null, line.GetProperty("value").ValueKind);
-        Assert.Contains("apt-get install nodejs", line.GetProperty("missing").GetString(), StringComparison.Ordinal);
+        Assert.Contains("from https://nodejs.org", line.GetProperty("missing").GetString(), StringComparison.Ordinal);
     }
 
     [Fact]
