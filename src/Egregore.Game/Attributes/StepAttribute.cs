@@ -7,7 +7,7 @@ namespace Egregore;
 /// <remarks>
 /// The field is the key, or gets an index, as in <c>CarsByDriver(seat)</c>. A seat controls at most 32 rows of up to
 /// 1 KiB each, and no visibility rule hides them from its own client. A row whose seat is <c>default</c> is stepped
-/// with an input of zeros, and a row whose seat is absent rests.
+/// with an input of zeros. So is one whose player has left, unless the seat is its key: then it rests.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Parameter)]
 public sealed class ControlledAttribute : Attribute;
