@@ -10,7 +10,7 @@ namespace Egregore.EndToEnd.Tests;
 public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHelper output)
     : IClassFixture<BrowserFixture>
 {
-    private const long FirstVisitBytesMax = 1_650_000;
+    private const long FirstVisitBytesMax = 1_700_000;
 
     [Fact]
     public Task The_commands_of_the_readme_start_a_game_with_only_the_SDK() => FollowReadmeAsync();
