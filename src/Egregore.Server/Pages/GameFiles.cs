@@ -53,7 +53,8 @@ internal sealed class GameFiles
             .. BrowserAssembly.CollectOriginals(assembly).Select(one => new FileInfo(one.Location)),
         ];
         var published = Path.Combine(options.GamePagesFolder, "_egregore");
-        if (IsIn(published, assembly, originals, options.BrowserFolder))
+        var own = Array.FindAll(originals, file => !IsOfAspNetCore(file));
+        if (IsIn(published, assembly, own, options.BrowserFolder))
             RuntimeFolder = published;
         Build = HashOf(Hashes.GetValue(assembly, _ => HashOf(originals)), options.GamePagesFolder);
         var description = GameDescription.Of(
@@ -162,6 +163,11 @@ internal sealed class GameFiles
             hash.AppendData(File.ReadAllBytes(file.FullName));
         return Convert.ToHexStringLower(hash.GetHashAndReset().AsSpan(0, 8));
     }
+
+    /// <summary>The server runs the installed copy of such a file, even if the game brings a later patch.</summary>
+    private static bool IsOfAspNetCore(FileInfo file) =>
+        file.Name.StartsWith("Microsoft.", StringComparison.Ordinal)
+        && file.DirectoryName == Path.GetDirectoryName(typeof(HttpContext).Assembly.Location);
 
     /// <summary>
     /// Whether the published browser runtime contains these builds of the game and its libraries. Their hashes are in
