@@ -151,6 +151,9 @@ public sealed class DeterministicMathTests(ITestOutputHelper output)
 
         object Draw(Type type)
         {
+            // A count of digits, or a way of rounding.
+            if (type == typeof(int) || type == typeof(MidpointRounding))
+                return type.IsEnum ? (object)(MidpointRounding)random.Next(5) : random.Next(3);
             if (type.IsPrimitive)
                 return Convert.ChangeType((4 * random.NextDouble()) - 2, type, null);
             var value = Activator.CreateInstance(type, [.. type.GetFields().Select(field => Draw(field.FieldType))])!;
