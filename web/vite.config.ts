@@ -101,7 +101,7 @@ const modules: Plugin = {
   name: 'modules',
   apply: 'build',
   async buildStart() {
-    for (const { name } of MODULES) await build({ configFile: path('vite.config.ts'), mode: name });
+    for (const { name } of MODULES) await build({ configFile: path('vite.config.ts'), mode: name, logLevel: 'warn' });
   },
 };
 
