@@ -1,7 +1,7 @@
 import { Backoff } from './backoff';
 import { CopySender } from './copy';
 import { FrameType } from './friends_generated';
-import { EPOCHS_MAX, isHosting, SILENCE_MS, type Peer, type Peers } from './peers';
+import { descends, EPOCHS_MAX, isHosting, SILENCE_MS, type Peer, type Peers } from './peers';
 import type { Commit, Files, Pipe, Server, ServerSetup } from './types';
 
 /** Guests who still follow the host this long after it has lost its successor have not gone with that one. */
@@ -42,8 +42,10 @@ export class Hosting implements Inheritance {
   isSolo = false;
   /** The players whom the game has admitted. Only they get a copy of the room. */
   players: string[] = [];
-  /** The players when it last lost a successor. Its server goes on dropping them while it is cut off. */
-  playersAtLoss: string[] = [];
+  /** The players when it last lost a successor, or its host. Its server goes on dropping them while it is cut off. */
+  playersAtLoss: string[];
+  /** The epochs when this device could last get an answer, as the host or as a guest. */
+  #answeredEpochs: number[];
   readonly #device: RoomDevice;
   readonly #peers: Peers;
   readonly #guests = new Map<string, { number: number; pipe: Pipe }>();
@@ -61,12 +63,19 @@ export class Hosting implements Inheritance {
   #storedHere = 0;
   #acknowledged = 0;
 
-  constructor(device: RoomDevice, peers: Peers, from: Inheritance, onFailed: (error: Error) => void) {
+  constructor(
+    device: RoomDevice,
+    peers: Peers,
+    from: Inheritance,
+    asGuest: Pick<Peer, 'epochs' | 'players'>,
+    onFailed: (error: Error) => void,
+  ) {
     [this.#device, this.#peers] = [device, peers];
     [this.files, this.epochs, this.clockOffsetMs] = [new Map(from.files), from.epochs, from.clockOffsetMs];
     this.files.delete(SOLO_FILE);
     this.#settledMs = this.#soloFromMs = peers.nowMs + SETTLE_MS;
     this.#beginEpoch(device.random());
+    [this.#answeredEpochs, this.playersAtLoss] = [asGuest.epochs, asGuest.players];
     const image = this.#image();
     device.store(image, () => {});
     this.server = device.startServer({
@@ -93,6 +102,15 @@ export class Hosting implements Inheritance {
     return !this.#followers().some(({ hearsHost }) => hearsHost);
   }
 
+  /**
+   * Whether this peer's room may replace this one, once that is deserted. A takeover that has answered no call also
+   * yields to a room that went on without it. Two rooms never yield to each other.
+   */
+  yieldsTo({ epochs, successor }: Peer): boolean {
+    const hasGoneOn = !!successor && descends(epochs, this.#answeredEpochs) && !descends(this.epochs, epochs);
+    return hasGoneOn || descends(epochs, this.epochs);
+  }
+
   /** Replaces a successor that is gone or slow. */
   update(): void {
     const { nowMs } = this.#peers;
@@ -102,8 +120,9 @@ export class Hosting implements Inheritance {
     const next = settled.find(
       ({ id, canHost }) => canHost && this.players.includes(id) && !this.#backoff.holds(id, nowMs),
     );
+    const hasWaited = nowMs >= this.#soloFromMs && !this.#peers.isCatchingUp;
     if (next) this.#appoint(next.id);
-    else if (hasResigned || (settled.length > 0 && nowMs >= this.#soloFromMs)) this.goSolo();
+    else if (hasResigned || (settled.length > 0 && hasWaited)) this.goSolo();
   }
 
   goSolo(): void {
@@ -189,7 +208,7 @@ export class Hosting implements Inheritance {
   }
 
   #beginEpoch(epoch: number): void {
-    this.epochs = [epoch, ...this.epochs].slice(0, EPOCHS_MAX);
+    this.epochs = this.#answeredEpochs = [epoch, ...this.epochs].slice(0, EPOCHS_MAX);
   }
 
   #image(): Commit {

@@ -48,6 +48,11 @@ export class Peers {
     return this.all.filter(({ heardMs }) => this.nowMs - heardMs < SILENCE_MS);
   }
 
+  /** After a freeze, the messages that have waited make old statuses look current. */
+  get isCatchingUp(): boolean {
+    return this.nowMs - this.wokeMs < SILENCE_MS;
+  }
+
   findLive(id: string | null): Peer | undefined {
     return this.live.find((peer) => peer.id === id);
   }

@@ -215,7 +215,7 @@ export class FriendsRoom implements MeetingListener {
     this.#announce();
     hosting.update();
     const players = this.#peers.live.filter(({ id }) => hosting.playersAtLoss.includes(id));
-    const heir = hosting.isDeserted && this.#mostFollowed(players, ({ epochs }) => descends(epochs, hosting.epochs));
+    const heir = hosting.isDeserted && this.#mostFollowed(players, (peer) => hosting.yieldsTo(peer));
     if (heir) this.#follow(heir);
     else if (!this.#canHost && hosting.successor) this.#endHosting();
   }
@@ -243,8 +243,10 @@ export class FriendsRoom implements MeetingListener {
       isVoteCarried && this.#mostFollowed(trusted, (peer) => peer.against === this.#host && peer.host !== this.#host);
     if (elected) return elected;
     const continuesRoom = ({ epochs }: Peer) => descends(epochs, this.#epochs);
-    const heir = trusted.find(({ id }) => id === this.#heir);
-    if (this.#isInDoubt && heir && isHosting(heir) && continuesRoom(heir)) return heir;
+    // The host names its heir in advance, or later by following it.
+    const heirs = [this.#heir, this.#peers.findLive(this.#host)?.host].filter((id) => id !== this.#host);
+    const heir = trusted.find((peer) => heirs.includes(peer.id) && isHosting(peer) && continuesRoom(peer));
+    if (heir && this.#isInDoubt) return heir;
     return this.#peers.nowMs - this.#heardMs > ANY_HOST_MS ? this.#mostFollowed(trusted, continuesRoom) : undefined;
   }
 
@@ -259,7 +261,7 @@ export class FriendsRoom implements MeetingListener {
   /** A successor that has lost the host asks the other guests, since its own network may be what has failed. */
   #takeOverIfAgreed(): void {
     const [copy, { nowMs, wokeMs }] = [this.#currentCopy, this.#peers];
-    if (!copy) return;
+    if (!copy || this.#peers.isCatchingUp) return;
     const guests = this.#peers.all.filter(
       ({ id, host, heardMs }) => host === this.#host && id !== host && heardMs > this.#heardMs - 2 * SILENCE_MS,
     );
@@ -311,7 +313,8 @@ export class FriendsRoom implements MeetingListener {
 
   #beginHosting(from: Inheritance): Hosting {
     this.#changeHost(this.#setup.self);
-    return (this.#hosting = new Hosting(this.#setup, this.#peers, from, (error) => {
+    const asGuest = { epochs: this.#epochs, players: this.#players };
+    return (this.#hosting = new Hosting(this.#setup, this.#peers, from, asGuest, (error) => {
       this.#endHosting();
       [this.#hasFailed, this.#kept] = [true, null];
       if (!this.#successor) this.#heardMs = -Infinity;

@@ -142,6 +142,18 @@ describe.each([1, 2, 3])('a room among friends, with seed %i', (seed) => {
     expect(hostsOf(...network.devices)).toEqual([successor.id]);
   });
 
+  it('takes a successor back whose takeover nobody has heard of', async () => {
+    const [network, host, successor] = await open(3);
+    network.isCut = (from) => from === successor;
+    host.freeze(3_000);
+    await network.runUntil(() => successor.state.host === successor.id);
+    await network.run(10_000);
+    network.split();
+    await network.run(10_000);
+
+    expect(hostsOf(...network.devices)).toEqual([host.id]);
+  });
+
   it('answers nothing while the host is suddenly alone, until its player decides', async () => {
     const [network, host, successor, guest] = await open(3);
     network.split(host);
@@ -400,6 +412,25 @@ describe.each([1, 2, 3])('a room among friends, with seed %i', (seed) => {
 
     expect(await write(guest, 'goal', 10_000)).toBe(true);
   });
+});
+
+// A successor that takes over alone, and then freezes for long, still splits the room: about one run in 1,500.
+it('stays one room on overloaded devices, which freeze for seconds at a time', async () => {
+  for (let seed = 1; seed <= 100; seed++) {
+    const network = new Network(seed, startNotebook);
+    const devices = [network.add(), network.add(), network.add()];
+    await network.runUntil(() => isSettled(devices));
+    for (const device of devices) {
+      for (let atMs = network.between(0, 5_000); atMs < 25_000;) {
+        const lengthMs = network.between(100, 6_000);
+        network.after(atMs, () => device.freeze(lengthMs));
+        atMs += lengthMs + network.between(50, 3_000);
+      }
+    }
+    await network.run(50_000);
+
+    expect(hostsOf(...devices), `seed ${seed}`).toHaveLength(1);
+  }
 });
 
 it('bounds what a host can make its successor keep', () => {
