@@ -35,6 +35,15 @@ public sealed class ToolchainTests : IDisposable
         AssertEachScriptSays($"this is Node {version}, but the build needs 26; install");
     }
 
+    // With another version's name, no game could be compiled, and only the soak has the workload.
+    [Fact]
+    public void Games_ask_for_the_WebAssembly_workload_of_this_version_of_dotnet()
+    {
+        var targets = File.ReadAllText(Path.Combine(Repository.Root, "packages/Egregore/build/Egregore.targets"));
+
+        Assert.Contains($"$(WasmNativeWorkload{Environment.Version.Major})", targets, StringComparison.Ordinal);
+    }
+
     public void Dispose() => Directory.Delete(_path, recursive: true);
 
     private void AssertEachScriptSays(string advice)
