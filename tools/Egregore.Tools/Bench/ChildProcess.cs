@@ -19,6 +19,9 @@ internal sealed class ChildProcess : IAsyncDisposable
     private readonly string _name;
     private readonly StringBuilder _errors = new();
 
+    /// <summary>MSBuild prints its errors to the standard output.</summary>
+    private string _lastSkippedLine = "";
+
     private ChildProcess(Process process, string name)
     {
         _process = process;
@@ -169,6 +172,7 @@ internal sealed class ChildProcess : IAsyncDisposable
             {
                 if (wanted(line))
                     return line;
+                _lastSkippedLine = line;
             }
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
@@ -215,6 +219,6 @@ internal sealed class ChildProcess : IAsyncDisposable
     private string Errors()
     {
         lock (_errors)
-            return _errors.ToString();
+            return _errors + _lastSkippedLine;
     }
 }
