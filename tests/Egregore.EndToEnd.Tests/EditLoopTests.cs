@@ -81,12 +81,14 @@ public sealed class EditLoopTests(BrowserFixture browser) : IClassFixture<Browse
         await ApplyAsync("GraceSeconds => -15", "GraceSeconds => 15");
 
         // A new file needs MSBuild. New fields keep all rows.
-        await File.WriteAllTextAsync(
-            Path.Combine(maker.Game, "More.cs"),
-            "static class More { public const int N = 5; }"
-        );
-        await ApplyAsync("int Gold)", "int Gold, int Gems = More.N)");
-        await ada.UntilAsync($"/Stored rows.*purses.*gems/is.test({Panel})");
+        var more = Path.Combine(maker.Game, "More.cs");
+        await UntilAppliedAsync(() => File.WriteAllTextAsync(more, "static class More { public const int N = 5; }"));
+        await UntilAppliedAsync(async () =>
+        {
+            await EditAsync("int Gold)", "int Gold, int Gems = More.N)");
+            // On a slow machine, the notice fades before .NET has started again.
+            await ada.UntilAsync($"/Stored rows.*purses.*gems/is.test({Panel})");
+        });
         await ApplyAsync("int Value)", "int Value, int Extra = 0)");
         await HasMarksAsync("1:100,2:200,3:100");
 
@@ -106,10 +108,12 @@ public sealed class EditLoopTests(BrowserFixture browser) : IClassFixture<Browse
         Task EditAsync(string from, string to) =>
             maker.ChangeAsync("MyGame.cs", text => text.Replace(from, to, StringComparison.Ordinal));
 
-        async Task ApplyAsync(string from, string to)
+        Task ApplyAsync(string from, string to) => UntilAppliedAsync(() => EditAsync(from, to));
+
+        async Task UntilAppliedAsync(Func<Task> edit)
         {
             var rules = await ada.EvaluateAsync<int>("egregoreDev.rules");
-            await EditAsync(from, to);
+            await edit();
             await ada.UntilAsync(
                 $"window.egregoreDev?.rules > {rules} && {World}?.hasRuntime && {World}.status === 'live'"
             );
