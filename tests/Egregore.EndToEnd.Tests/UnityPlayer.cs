@@ -54,7 +54,7 @@ internal sealed class UnityPlayer(ExportedGames games, string package, string ga
                 SearchOption.AllDirectories
             )
             .Where(path =>
-                path.Contains("/10.", StringComparison.Ordinal)
+                path.Contains($"/{Environment.Version.Major}.", StringComparison.Ordinal)
                 && path.Contains("/tools/net/", StringComparison.Ordinal)
             )
             .Max()!;
@@ -105,6 +105,7 @@ internal sealed class UnityPlayer(ExportedGames games, string package, string ga
             <DefineConstants>$(DefineConstants);UNITY_WEBGL</DefineConstants>
             <WasmBuildNative>true</WasmBuildNative>
             <WasmFingerprintAssets>false</WasmFingerprintAssets>
+            <_WasmFrameworkCopyToOutputDirectory>PreserveNewest</_WasmFrameworkCopyToOutputDirectory>
             <DisableBuildCompression>true</DisableBuildCompression>
             <EmccExtraLDFlags>--js-library "{plugins}.jslib" --pre-js "{plugins}.jspre"</EmccExtraLDFlags>
             <NoWarn>CA1416;IL2026;IL2070;IL2075;SYSLIB0050</NoWarn>
