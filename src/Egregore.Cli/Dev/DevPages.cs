@@ -56,7 +56,12 @@ internal sealed class DevPages(string folder) : IStartupFilter, ILoggerProvider,
     public void AddTo(IServiceCollection services) =>
         services
             .AddSingleton<IStartupFilter>(this)
-            .AddLogging(logs => logs.AddProvider(this).AddFilter("Microsoft.Hosting.Lifetime", LogLevel.Warning));
+            .AddLogging(logs =>
+                // Each edit starts another server, which would announce its ports again.
+                logs.AddProvider(this)
+                    .AddFilter("Microsoft.Hosting.Lifetime", LogLevel.Warning)
+                    .AddFilter("Egregore.Server.Sockets.UdpServer", LogLevel.Warning)
+            );
 
     /// <summary>Shows a problem until the next build is applied.</summary>
     public void Show(Problem problem)
