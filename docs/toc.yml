@@ -1,3 +1,4 @@
+# A page's `keywords` are what readers search for, where the page says it in other words.
 - name: Overview
   href: README.md
 - name: Tutorials
@@ -17,76 +18,103 @@
       items:
         - name: Write the rules
           href: guides/game.md
+          keywords: turn timer, countdown, cooldown, RPC, random, dice, shuffle
         - name: Model your data
           href: guides/types.md
+          keywords: list, array, dictionary, enum, JSON, config
         - name: Run a game loop
           href: guides/game-loop.md
+          keywords: enemy, monster, spawn, bullet, projectile, power-up, tick, update
         - name: Hide information
           href: guides/hidden-information.md
-        - name: Save player progress
+          keywords: secret, private, card, hand, fog of war
+        - name: Save player progress and leaderboards
           href: guides/shared-tables.md
+          keywords: leaderboard, high score, ranking, inventory, currency, XP, persistence, profile
         - name: Save and load rooms
           href: guides/saves.md
+          keywords: save game, load game, checkpoint
         - name: Call other services, and keep secrets
           href: guides/server-side.md
+          keywords: HTTP, REST, API, webhook, secret key
         - name: Structure a larger game
           href: guides/structure.md
         - name: Edit and debug a running game
           href: guides/edit-loop.md
+          keywords: hot reload, debugger, breakpoint, reset database, wipe, clear data
         - name: Test a game
           href: guides/testing.md
+          keywords: unit test, load test, stress test
     - name: Make it move
       items:
         - name: Make an action game
           href: guides/action-games.md
+          keywords: shoot, hit, damage, health, respawn, wall, collision, teleport
         - name: Control rows with inputs
           href: guides/controlled-rows.md
+          keywords: custom movement, input, vehicle, car, dash
         - name: Choose your netcode
           href: guides/netcode.md
+          keywords: rollback, replication, replay, desync, determinism, AOT
         - name: Add physics
           href: guides/physics.md
+          keywords: rigid body, collision, gravity, joint
         - name: Use a Tiled map
           href: guides/tiled.md
         - name: Make a 3D game
           href: guides/3d.md
+          keywords: three.js, character controller, jump, first person
         - name: Make a level in Blender
           href: guides/levels.md
         - name: Build a large world
           href: guides/large-worlds.md
+          keywords: MMO, interest management, area of interest, pathfinding, camera
         - name: Split a world into zones
           href: guides/zones.md
         - name: Fix lag and wasted bandwidth
           href: guides/network.md
+          keywords: latency, ping, packet loss, jitter, bandwidth, profiler
     - name: Bring players together
       items:
         - name: Run a room
           href: guides/rooms.md
+          keywords: lobby, invite friend, private room, room code, reconnect, rejoin, disconnect, kick, spectator
         - name: Set up matchmaking
           href: guides/matchmaking.md
+          keywords: queue, ranked, Elo, MMR, rating, party, team
         - name: Add local players and TVs
           href: guides/seats.md
+          keywords: couch co-op, local multiplayer, split screen, gamepad, controller
         - name: Add bots
           href: guides/bots.md
+          keywords: AI, computer opponent
         - name: Add accounts
           href: guides/accounts.md
+          keywords: login, sign in, authentication, OAuth, passkey, user
         - name: Add voice chat
           href: guides/voice.md
+          keywords: microphone, proximity chat
         - name: Moderate names, chat and content
           href: guides/moderation.md
+          keywords: profanity, swear, word filter, report
         - name: Play without a server
           href: guides/hosts.md
+          keywords: offline, single player, peer to peer, P2P, host migration, listen server
     - name: Write a client
       items:
         - name: Write a web page
           href: guides/client.md
+          keywords: JavaScript, TypeScript, render, canvas, sound, audio, text chat
         - name: Give your game its look
           href: guides/look.md
+          keywords: menu, title screen, UI, theme, chat box, touch controls
         - name: Use React and Vite
           href: guides/react.md
         - name: Use Blazor
           href: guides/blazor.md
         - name: Publish on Discord, portals and app stores
           href: guides/portals.md
+          keywords: PWA, mobile app, Android, iOS, itch.io, Poki
         - name: Write a C# client
           href: guides/csharp-client.md
         - name: Use Unity
@@ -109,6 +137,7 @@
           href: guides/content-kernels.md
         - name: Sell things
           href: guides/payments.md
+          keywords: shop, store, in-app purchase, monetization
         - name: Take real money
           href: guides/real-money.md
         - name: Write a module
@@ -129,22 +158,29 @@
       items:
         - name: 'Hosting: go online in five minutes'
           href: guides/online.md
+          keywords: deploy, VPS, HTTPS, domain, cloud
         - name: Run a server by hand
           href: guides/server.md
+          keywords: LAN, port, settings
         - name: Run in production
           href: guides/operations.md
+          keywords: nginx, certificate, backup, metrics, firewall
         - name: Deploy a new version
           href: guides/deploys.md
+          keywords: update, downtime, rolling restart
         - name: Change a game that has data
           href: guides/migrations.md
+          keywords: schema, add column, add field, rename
         - name: Run a live game from the console
           href: guides/console.md
+          keywords: admin, dashboard, ban, moderator
         - name: Host a game in ASP.NET Core
           href: guides/aspnet.md
         - name: Add a region
           href: guides/regions.md
         - name: Run a cluster
           href: guides/cluster.md
+          keywords: scale, Kubernetes, PostgreSQL, failover
 - name: Concepts
   href: concepts/README.md
   items:

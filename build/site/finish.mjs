@@ -10,7 +10,9 @@ const HISTORY = /^(docs\/decisions\/|CHANGELOG\.)/;
 
 /** A match in the API reference, or in a page for contributors, counts this much of a match in a guide. */
 const LOW_WEIGHT = 0.3;
-const LOW_RANKED = /^(api|docs\/internals)\//;
+const LOW_RANKED = /^(api|modules|docs\/internals)\//;
+/** The highest weight that Pagefind has. A page's title has 7. */
+const KEYWORD_WEIGHT = 10;
 
 const inSite = (path = '') => inClone('artifacts/docs', path);
 const text = (path) => readFileSync(inClone(path), 'utf8');
@@ -27,8 +29,8 @@ await writeSearchIndex();
 /** The sections of docs/toc.yml, each with its pages. Fails if it lacks a page. */
 function readNavigation() {
   const toc = parse(text('docs/toc.yml'));
-  const pagesOf = ({ name, href, items = [] }) => [
-    ...(href ? [{ name, path: posix.join('docs', href) }] : []),
+  const pagesOf = ({ name, href, keywords, items = [] }) => [
+    ...(href ? [{ name, keywords, path: posix.join('docs', href) }] : []),
     ...items.flatMap(pagesOf),
   ];
   const all = [{ name: 'Start', items: toc.filter((one) => !one.items) }, ...toc.filter((one) => one.items)];
@@ -67,10 +69,14 @@ function summaryOf(path) {
 async function writeSearchIndex() {
   const check = (result) => (result.errors.length > 0 ? fail(`Pagefind: ${result.errors.join('; ')}`) : result);
   const { index } = check(await pagefind.createIndex({ forceLanguage: 'en' }));
+  const listed = sections.flatMap((section) => section.pages);
   // index.html repeats README.html.
   for (const path of pages.filter((path) => !HISTORY.test(path) && path !== 'README.html')) {
     const weight = LOW_RANKED.test(path) ? ` data-pagefind-weight="${LOW_WEIGHT}"` : '';
-    const content = readFileSync(inSite(path), 'utf8').replace('<article', `<article data-pagefind-body${weight}`);
+    const keywords = listed.find((page) => page.path === path.replace(/html$/, 'md'))?.keywords;
+    const content = readFileSync(inSite(path), 'utf8')
+      .replace('<article', `<article data-pagefind-body${weight}`)
+      .replace('</h1>', keywords ? `</h1><p data-pagefind-weight="${KEYWORD_WEIGHT}">Topics: ${keywords}.</p>` : '$&');
     check(await index.addHTMLFile({ sourcePath: path, content }));
   }
   check(await index.writeFiles({ outputPath: inSite('pagefind') }));

@@ -20,6 +20,12 @@ const SEARCHES = {
   'save player progress': 'docs/guides/shared-tables.html',
   'player disconnects': 'docs/guides/rooms.html',
   hosting: 'docs/guides/online.html',
+  reconnect: 'docs/guides/rooms.html',
+  'invite friend': 'docs/guides/rooms.html',
+  'high score': 'docs/guides/shared-tables.html',
+  leaderboard: 'docs/guides/shared-tables.html',
+  'add column': 'docs/guides/migrations.html',
+  'reset database': 'docs/guides/edit-loop.html',
   'lag compensation': 'docs/guides/action-games.html',
 };
 
