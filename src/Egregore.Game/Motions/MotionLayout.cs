@@ -35,6 +35,10 @@ internal static class MotionLayout
     public static FieldInfo[] PartsOf(Type type) =>
         type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic);
 
+    /// <summary>Its name in the source. A property's own field is named <c>&lt;X&gt;k__BackingField</c>.</summary>
+    public static string NameOf(FieldInfo part) =>
+        part.Name is ['<', .. var rest] ? rest[..rest.IndexOf('>')] : part.Name;
+
     private static List<MotionField> Describe<T>(Type owner, string path, Func<object, object> readOwner)
         where T : unmanaged
     {
@@ -48,9 +52,8 @@ internal static class MotionLayout
         List<MotionField> fields = [];
         foreach (var part in PartsOf(owner))
         {
-            // A record's or property's own field is named <X>k__BackingField. An aim is one number, without a part.
-            var name = part.Name is ['<', .. var rest] ? rest[..rest.IndexOf('>')] : part.Name;
-            name = owner == typeof(Aim) && path != "" ? path : $"{path}.{name}";
+            // An aim is one number, without a part.
+            var name = owner == typeof(Aim) && path != "" ? path : $"{path}.{NameOf(part)}";
             object Read(object value) => part.GetValue(readOwner(value))!;
             if (NameOf(part.FieldType) is not { } type)
             {

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using System.Runtime.InteropServices;
 using Egregore.Internal;
 
@@ -21,14 +22,15 @@ internal readonly struct SmoothField(int offset, int sizeBytes, bool wraps, bool
             {
                 if (!parameter.IsDefined(typeof(SmoothAttribute), inherit: false))
                     continue;
-                var parts = fields.Where(one => one.Name.Split('.')[0] == parameter.Name).ToArray();
+                var name = NameOf(parameter, state);
+                var parts = fields.Where(one => one.Name.Split('.')[0] == name).ToArray();
                 if (
                     parts.Length == 0
                     || parts.Any(one => one.SizeBytes > 4 || one.IsBool || one.Source!.FieldType.IsEnum)
                 )
                 {
                     throw new ArgumentException(
-                        $"{state.Name}.{parameter.Name} cannot be [Smooth]: it must be a field of a record struct, "
+                        $"{state.Name}.{name} cannot be [Smooth]: it must be a field of a record struct, "
                             + "and a float, an integer of up to 32 bits, or a struct of these."
                     );
                 }
@@ -57,6 +59,15 @@ internal readonly struct SmoothField(int offset, int sizeBytes, bool wraps, bool
         for (var i = 0; i < sizeBytes; i++)
             state[offset + i] = (byte)(value >> (8 * i));
     }
+
+    /// <summary>
+    /// The trimmer of .NET 11 removes these parameters' names, because it ignores the annotation of a type parameter
+    /// that must be a struct. A record has its fields in the order of its parameters.
+    /// </summary>
+    private static string NameOf(ParameterInfo parameter, Type state) =>
+        parameter.Name is { Length: > 0 } name
+            ? name
+            : MotionLayout.NameOf(MotionLayout.PartsOf(state)[parameter.Position]);
 
     private long Read(ReadOnlySpan<byte> state)
     {
