@@ -285,7 +285,8 @@ static void misuse(void) {
   for (int i = 1; i < 256; i++) OK(store(client, "a", no_notes));
   FAILS(LIMIT, "Too many calls", store(client, "a", no_notes));
   UNTIL(client, status == EGREGORE_ERROR_ENDED);
-  CHECK(frame.message_count > 0 && frame.messages[frame.message_count - 1].status == EGREGORE_ERROR_ENDED);
+  /* The client cannot know whether a call that it has sent has run. */
+  CHECK(frame.message_count > 0 && frame.messages[frame.message_count - 1].status == EGREGORE_ERROR_NO_ANSWER);
   FAILS(ENDED, "Out of my pantry.", store(client, "a", no_notes));
   FAILS(ENDED, "Out of my pantry.", pantry_move(client, (egregore_input){0}));
   OK(egregore_leave(client));
