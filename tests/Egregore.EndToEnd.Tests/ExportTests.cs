@@ -17,11 +17,18 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
 
     [Fact]
     [Trait("Suite", "Soak")]
-    public async Task C_and_a_browser_play_in_one_room_over_a_direct_link()
+    public async Task A_small_games_library_has_not_grown()
     {
         var export = await games.ExportAsync("CoinRush", "c");
         // Pins the measured size. docs/reference/benchmarks.md has the aim.
         Assert.InRange(new FileInfo(Path.Combine(export, Library)).Length, 1, 11_800_000);
+    }
+
+    [Fact]
+    [Trait("Suite", "Soak")]
+    public async Task C_and_a_browser_play_in_one_room_over_a_direct_link()
+    {
+        var export = await games.ExportAsync("CoinRush", "c");
         var inC = await games.BuildCAsync(export, "samples/CoinRush.C/main.c");
         using var server = await games.ServeAsync("CoinRush");
         await using var ada = await browser.VisitAsync($"{server.Address}/?name=Ada&room=blue");
