@@ -21,17 +21,18 @@ internal sealed class Stage
         Courier = new Courier(seed, Ledger, log);
         Machine = new Machine(seed, features, Courier, log);
         Operator = new Operator(World, Ledger, log);
-        var wiretap = new Wiretap(new SecretChecker(World, features, log), new LimitChecker(Machine, log), log);
+        var extras = features.Has(Features.LargeRooms) ? ExtraCount : 0;
+        var limits = new LimitChecker(Machine, DeviceCount + extras, log);
+        var wiretap = new Wiretap(new SecretChecker(World, features, log), limits, log);
         var context = new DeviceContext(World, Ledger, wiretap, log);
 
         var honest = Enumerable.Range(0, HonestKeys).Select(i => NewHonest($"{(char)('A' + i)}", NewKey())).ToArray();
         // A second tab lets one player be in two rooms, or take over its own session.
         HonestDevice[] actors = [.. honest, NewHonest("A2", honest[0].Key)];
-        var extras = features.Has(Features.LargeRooms) ? ExtraCount : 0;
         Extras = [.. Enumerable.Range(1, extras).Select(number => NewHonest($"E{number}", NewKey()))];
         HonestDevices = [.. actors, .. Extras];
         HostileDevices = [.. "XYZ".Select(name => new HostileDevice($"{name}", NewKey(), HostileAddress, context))];
-        wiretap.Limits.Attackers.UnionWith(HostileDevices.Select(device => device.Id));
+        limits.Attackers.UnionWith(HostileDevices.Select(device => device.Id));
         Devices = [.. actors, .. HostileDevices];
         Newcomer = NewHonest("N", NewKey());
 

@@ -7,7 +7,10 @@ namespace Egregore.Simulator.Checkers;
 /// Checks <see cref="Property.Limits"/>. It meters what the attackers' address causes, as clients see it, against the
 /// limits that the documentation gives.
 /// </summary>
-internal sealed class LimitChecker(Machine machine, RunLog log)
+/// <param name="machine">The server.</param>
+/// <param name="devices">How many devices the run has, which is the most copies of one chat message.</param>
+/// <param name="log">Receives failures.</param>
+internal sealed class LimitChecker(Machine machine, int devices, RunLog log)
 {
     /// <summary>A bad line delivers at once what the server has sent over this long.</summary>
     private const double BunchingSeconds = 3;
@@ -57,14 +60,7 @@ internal sealed class LimitChecker(Machine machine, RunLog log)
         Charge(receiver, "chat messages of a key", pair, 1, ProtocolLimits.ChatPerSecond, ProtocolLimits.ChatBurst);
         // One message to everybody may exceed the burst.
         var rate = ChatShareOfAddress * Options.ChatBytesPerSecond;
-        Charge(
-            receiver,
-            "bytes of chat in a world",
-            receiver.WorldName,
-            bytes,
-            rate,
-            (2 * rate) + (Stage.DeviceCount * bytes)
-        );
+        Charge(receiver, "bytes of chat in a world", receiver.WorldName, bytes, rate, (2 * rate) + (devices * bytes));
     }
 
     /// <summary>The server has answered a call that has run.</summary>
