@@ -270,8 +270,8 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     /// From the task: the call has not run; the message says why.
     /// </exception>
     /// <exception cref="InvalidOperationException">
-    /// Too many calls wait for an answer. From the task: the call may have run, but the session has ended, or
-    /// <see cref="Update"/> was not called for 15 to 20 seconds.
+    /// Too many calls wait for an answer. From the task: the call may have run, but the session has ended, the
+    /// database has not confirmed it, or <see cref="Update"/> was not called for 15 to 20 seconds.
     /// </exception>
     public Task CallAsync(ReducerCall call, LocalSeat? seat = null) => Send(call, seat);
 
@@ -283,8 +283,9 @@ public sealed partial class GameClient : PlayerClient, IAsyncDisposable, IDispos
     /// From the task: the call has not run; the message says why.
     /// </exception>
     /// <exception cref="InvalidOperationException">
-    /// Too many calls wait for an answer. From the task: the call may have run, but the session has ended, its value
-    /// was lost in a server restart, or <see cref="Update"/> was not called for 15 to 20 seconds.
+    /// Too many calls wait for an answer. From the task: the call may have run, but the session has ended, the
+    /// database has not confirmed it, its value was lost in a server restart, or <see cref="Update"/> was not called
+    /// for 15 to 20 seconds.
     /// </exception>
     public Task<TValue> CallAsync<TValue>(ReducerCall<TValue> call, LocalSeat? seat = null)
     {

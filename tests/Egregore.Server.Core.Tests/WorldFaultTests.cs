@@ -189,6 +189,27 @@ public sealed class WorldFaultTests
     }
 
     [Fact]
+    public void A_call_that_the_journal_may_have_is_not_refused()
+    {
+        var ada = _world.Join("Ada");
+        _world.Disk = (_, write) =>
+        {
+            _world.Disk = (_, _) => throw new JournalStoreException("the database is out of reach");
+            write();
+            throw new JournalStoreException("the confirmation was lost") { MayBeStored = true };
+        };
+
+        var doubtful = Assert.Throws<InvalidOperationException>(() => ada.Call(Brittle.Calls.Count(1)));
+        var refused = Assert.Throws<InvalidOperationException>(() => ada.Call(Brittle.Calls.Count(2)));
+        _world.Disk = (_, write) => write();
+        _world.Restart();
+
+        Assert.Contains("(Replayed)", doubtful.Message, StringComparison.Ordinal);
+        Assert.Contains("(StorageUnavailable)", refused.Message, StringComparison.Ordinal);
+        Assert.Equal([new(1, 1)], _world.Rows<Brittle.Mark>());
+    }
+
+    [Fact]
     public void The_next_instance_waits_for_the_last_write_of_the_one_that_has_faulted()
     {
         var ada = _world.Join("Ada", "still");

@@ -181,7 +181,10 @@ internal sealed class Machine
         if (_random.Chance(FailingWritesPercent, 100))
         {
             _log.Count("failed writes");
-            throw new JournalStoreException("the disk has failed", damaged: false, full: true, new IOException());
+            if (_writes % 2 == 0)
+                throw new JournalStoreException("the disk has failed", damaged: false, full: true, new IOException());
+            write();
+            throw new JournalStoreException("the confirmation was lost") { MayBeStored = true };
         }
 
         var failsOver = journal != VirtualServer.SharedJournal && WritesUntilFailover > 0 && --WritesUntilFailover == 0;

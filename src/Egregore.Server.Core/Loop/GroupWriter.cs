@@ -47,7 +47,8 @@ internal sealed class GroupWriter : IDisposable
 
     /// <param name="Group">The group.</param>
     /// <param name="Commit">The result of the write.</param>
-    public sealed record Outcome(JournalGroup Group, GroupCommit Commit);
+    /// <param name="MayBeStored">Whether the journal may have the group, although the write has failed.</param>
+    public sealed record Outcome(JournalGroup Group, GroupCommit Commit, bool MayBeStored = false);
 
     /// <summary>Whether the next group can be handed over. For the world's thread.</summary>
     public bool IsIdle => !_inFlight;
@@ -208,7 +209,8 @@ internal sealed class GroupWriter : IDisposable
             };
         }
         var commit = new GroupCommit(_startedAt, elapsed, failure?.Message);
-        Volatile.Write(ref _outcome, new Outcome(group, commit));
+        var mayBeStored = failure is JournalStoreException { MayBeStored: true };
+        Volatile.Write(ref _outcome, new Outcome(group, commit, mayBeStored));
         _done();
     }
 }

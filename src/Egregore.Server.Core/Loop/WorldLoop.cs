@@ -250,7 +250,7 @@ internal sealed class WorldLoop : IDisposable
         )
         {
             _written = null;
-            Settle(written.Group, written.Commit);
+            Settle(written);
         }
         if (_writer.IsIdle && _transactor.Journal.TakeGroup() is { } taken)
         {
@@ -262,7 +262,7 @@ internal sealed class WorldLoop : IDisposable
             if (commit?.State is null or CommitState.Durable)
                 _writer.Write(group);
             else
-                Settle(group, new GroupCommit(_time.GetUtcNow(), default, "its shared rows could not be stored"));
+                Settle(new(group, new GroupCommit(_time.GetUtcNow(), default, "its shared rows could not be stored")));
         }
         if (_snapshotDueBytes <= 0)
         {
@@ -275,8 +275,9 @@ internal sealed class WorldLoop : IDisposable
         }
     }
 
-    private void Settle(JournalGroup group, GroupCommit commit)
+    private void Settle(GroupWriter.Outcome outcome)
     {
+        var (group, commit, mayBeStored) = outcome;
         if (commit.Failure is null)
         {
             _snapshotDueBytes -= group.Bytes.Length;
@@ -284,7 +285,7 @@ internal sealed class WorldLoop : IDisposable
         }
         else
         {
-            _transactor.Journal.Failed(group, CannotStore);
+            _transactor.Journal.Failed(group, CannotStore, mayBeStored);
         }
         _work.Committed(commit);
     }

@@ -410,7 +410,7 @@ internal sealed partial class SharedSync
     {
         if (_reported != exception.Message)
             LogFailure(_log, _reported = exception.Message);
-        _isInDoubt |= _sent is not null && exception.IsTaken;
+        _isInDoubt |= _sent is not null && exception.MayBeStored;
         if (_sent is null || _isInDoubt)
             _readProblem = exception.Message;
         else

@@ -15,10 +15,14 @@ internal sealed class Database : IDisposable
     // SQLite's primary result codes, https://sqlite.org/rescode.html
     private const int Busy = 5,
         ReadOnly = 8,
+        IoError = 10,
         Corrupt = 11,
         Full = 13,
         CantOpen = 14,
         NotADatabase = 26;
+
+    // An extended result code.
+    private const int IoErrorWrite = 778;
 
     private readonly SqliteConnection _connection;
     private readonly Dictionary<string, SqliteCommand> _commands = new(StringComparer.Ordinal);
@@ -223,6 +227,10 @@ internal sealed class Database : IDisposable
             Busy => $"another process holds the journal {Path}",
             _ => $"the journal {Path}: {exception.Message}",
         };
-        return new JournalStoreException(text, code is Corrupt or NotADatabase, code == Full, exception);
+        return new JournalStoreException(text, code is Corrupt or NotADatabase, code == Full, exception)
+        {
+            // A commit that was written may be recovered, even if its sync has failed.
+            MayBeStored = code == IoError && exception.SqliteExtendedErrorCode != IoErrorWrite,
+        };
     }
 }

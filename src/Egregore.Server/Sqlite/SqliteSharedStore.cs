@@ -78,12 +78,15 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
         }
         catch (IOException exception)
         {
-            throw new JournalStoreException(exception.Message, exception) { IsTaken = true };
+            throw new JournalStoreException(exception.Message, exception) { MayBeStored = true };
         }
         catch (JournalStoreException exception) when (!exception.Full && _connection is not null)
         {
             Close();
-            throw new JournalStoreException(exception.Message, exception.Damaged, false, exception) { IsTaken = true };
+            throw new JournalStoreException(exception.Message, exception.Damaged, false, exception)
+            {
+                MayBeStored = true,
+            };
         }
     }
 

@@ -16,8 +16,9 @@ public interface IJournalStore : IDisposable
     /// Appends a group; on return it survives a power cut. Group numbers increase by one; a group left over from a
     /// failed append of the same number is replaced.
     /// </summary>
-    /// <exception cref="JournalStoreException">It was not stored (disk full, file gone); the call may be retried,
-    /// unless <see cref="JournalStoreException.IsTaken"/>.</exception>
+    /// <exception cref="JournalStoreException">It was not stored (disk full, file gone), or
+    /// <see cref="JournalStoreException.MayBeStored"/>. The call may be retried, unless
+    /// <see cref="JournalStoreException.IsTaken"/>.</exception>
     void Append(ulong group, ReadOnlySpan<byte> bytes);
 
     /// <summary>
@@ -92,4 +93,9 @@ public sealed class JournalStoreException : Exception
 
     /// <summary>Whether another host has taken over the world, so nothing more will be stored for this one.</summary>
     public bool IsTaken { get; init; }
+
+    /// <summary>
+    /// Whether a write may have taken effect all the same, for example because only its confirmation was lost.
+    /// </summary>
+    public bool MayBeStored { get; init; }
 }

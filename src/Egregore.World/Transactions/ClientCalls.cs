@@ -118,12 +118,16 @@ public sealed class ClientCalls
         Send(pending.Session.Id, pending.Answer);
     }
 
-    /// <summary>The refusal is final: after a reconnect, a second copy of the request may be on its way.</summary>
-    internal void OnUndone(in PendingAnswer pending, string reason)
+    /// <summary>The answer is final: after a reconnect, a second copy of the request may be on its way.</summary>
+    internal void OnUndone(in PendingAnswer pending, string reason, bool mayBeStored)
     {
-        var refusal = new Answer(pending.Answer.Request, 0, RefusalCode.StorageUnavailable, reason, IsGiven: true);
-        pending.Session.Revise(refusal);
-        Send(pending.Session.Id, refusal);
+        var mayHaveRun = mayBeStored && pending.Answer.Code == RefusalCode.None;
+        var (code, text) = mayHaveRun
+            ? (RefusalCode.Replayed, $"{reason}; the outcome is not known")
+            : (RefusalCode.StorageUnavailable, reason);
+        var answer = new Answer(pending.Answer.Request, 0, code, text, IsGiven: true);
+        pending.Session.Revise(answer);
+        Send(pending.Session.Id, answer);
     }
 
     private bool TryRun(SessionState state, in CallRequestView view, ReducerDefinition reducer)

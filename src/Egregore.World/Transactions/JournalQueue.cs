@@ -110,8 +110,14 @@ public sealed class JournalQueue
     /// The group could not be stored. It and all later transactions are undone, and their calls are refused as
     /// <c>StorageUnavailable</c>.
     /// </summary>
+    /// <param name="group">The group.</param>
+    /// <param name="reason">The text of the refusals.</param>
+    /// <param name="mayBeStored">
+    /// Whether the journal may have the group all the same. The next group replaces it, but a world that opens earlier
+    /// recovers it. So its calls are not refused: their outcome is unknown.
+    /// </param>
     /// <exception cref="InvalidOperationException">This is not the group that is being written.</exception>
-    public void Failed(JournalGroup group, string reason)
+    public void Failed(JournalGroup group, string reason, bool mayBeStored = false)
     {
         Invariant.Check(!_db.IsInTransaction && group.Number == NextGroup);
         _transactor.Shared?.Undo();
@@ -125,12 +131,14 @@ public sealed class JournalQueue
         _snapshot?.AbandonAfter(DurableTransaction, NextGroup);
         RestoreSteps([.. group.Steps, .. _open.Steps, .. TakeSteps()]);
         PendingAnswer[] pendings = [.. group.Answers, .. _open.Answers];
+        var doubtfulCount = mayBeStored ? group.Answers.Count : 0;
         group.Clear();
         _open.Clear();
-        foreach (var pending in pendings)
+        for (var i = 0; i < pendings.Length; i++)
         {
+            var pending = pendings[i];
             if (pending.Kind == RecordKind.Action)
-                _transactor.Calls.OnUndone(pending, reason);
+                _transactor.Calls.OnUndone(pending, reason, mayBeStored: i < doubtfulCount);
             else
                 _transactor.Sessions.OnUndone(pending, reason);
         }

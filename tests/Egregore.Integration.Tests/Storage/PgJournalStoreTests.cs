@@ -68,6 +68,20 @@ public sealed class PgJournalStoreTests(Postgres postgres) : JournalStoreTests, 
         Assert.Equal([1ul, 2ul], store.ReadGroups(0).Select(group => group.Group));
     }
 
+    [Fact]
+    public void A_write_that_fails_after_an_unconfirmed_attempt_may_be_stored()
+    {
+        using var other = _data.OpenConnection();
+        using var store = Open();
+        // The first attempt loses its connection, and the second cannot raise the epoch.
+        Run("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND $1 > ''", other);
+        Run($"UPDATE world SET epoch = {long.MaxValue} WHERE name = $1", other);
+
+        var failure = Assert.Throws<JournalStoreException>(() => store.Append(1, [1]));
+
+        Assert.True(failure.MayBeStored, failure.Message);
+    }
+
     public void Dispose() => _data.Dispose();
 
     private protected override IJournalStore Open(Journal journal) => Open();

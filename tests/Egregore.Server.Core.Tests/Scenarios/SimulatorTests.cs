@@ -15,6 +15,7 @@ public sealed class SimulatorTests
             .. Matrix.Each.Select(feature => $"runs with {feature}"),
             "calls answered with None",
             "calls answered with StorageUnavailable",
+            "calls answered with Replayed",
             "worlds stopped by their storage",
             "faults between zones",
             "hostile handoffs",

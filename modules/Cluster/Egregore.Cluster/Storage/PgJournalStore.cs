@@ -19,7 +19,7 @@ internal sealed class PgJournalStore : IJournalStore
     private const string Owned = "FROM world WHERE name = @World AND epoch = @Epoch FOR SHARE";
     private const int RetryMs = 100;
 
-    /// <summary>How long a write is retried while the database is down. Its reducer calls are then refused.</summary>
+    /// <summary>How long a write is retried while the database is down. Its reducer calls then fail.</summary>
     private const int RetrySecondsMax = 20;
 
     /// <summary>How long a takeover waits for the previous owner's write, before it ends that session.</summary>
@@ -157,7 +157,7 @@ internal sealed class PgJournalStore : IJournalStore
         }
         catch (NpgsqlException e)
         {
-            throw Translate(e);
+            throw Translate(e, mayBeStored: false);
         }
     }
 
@@ -204,7 +204,8 @@ internal sealed class PgJournalStore : IJournalStore
 
     /// <summary>
     /// Repeats an action while the database fails transiently. A write with an unknown outcome could still be under
-    /// way, so the epoch is raised before the next attempt.
+    /// way, so the epoch is raised before the next attempt. Whatever the last error says, an earlier attempt may have
+    /// committed.
     /// </summary>
     private T Retry<T>(Func<T> action)
     {
@@ -230,11 +231,11 @@ internal sealed class PgJournalStore : IJournalStore
             {
                 _isUncertain = _epoch is not null;
                 if (!e.IsTransient)
-                    throw Translate(e);
+                    throw Translate(e, mayBeStored: true);
                 if (Stopwatch.GetElapsedTime(started).TotalSeconds > secondsMax)
                 {
                     t_gaveUpAt = Stopwatch.GetTimestamp();
-                    throw Translate(e);
+                    throw Translate(e, mayBeStored: true);
                 }
 
                 Thread.Sleep(RetryMs);
@@ -266,13 +267,16 @@ internal sealed class PgJournalStore : IJournalStore
         return raising.GetAwaiter().GetResult();
     }
 
-    private static JournalStoreException Translate(NpgsqlException exception) =>
+    private static JournalStoreException Translate(NpgsqlException exception, bool mayBeStored) =>
         new(
             $"the cluster's database: {exception.Message}",
             damaged: false,
             full: exception is PostgresException { SqlState: PostgresErrorCodes.DiskFull },
             exception
-        );
+        )
+        {
+            MayBeStored = mayBeStored,
+        };
 
     private JournalStoreException TakenOverError() => new($"another node has taken over {World}") { IsTaken = true };
 }

@@ -102,7 +102,7 @@ internal sealed class PgSharedStore(NpgsqlDataSource data) : ISharedStore
         {
             // Only an error of the commit's own statement shows that it was rolled back.
             var isRolledBack = e is PostgresException { InvariantSeverity: "ERROR" } && e.BatchCommand == commit;
-            throw new JournalStoreException($"the cluster's database: {e.Message}", e) { IsTaken = !isRolledBack };
+            throw new JournalStoreException($"the cluster's database: {e.Message}", e) { MayBeStored = !isRolledBack };
         }
     }
 

@@ -20,8 +20,7 @@ public interface ISharedStore : IDisposable
 
     /// <summary>Commits, renews or releases the lease, and then reads from one snapshot, in one round trip.</summary>
     /// <exception cref="JournalStoreException">
-    /// It has failed. With <see cref="JournalStoreException.IsTaken"/>, the commit may have been stored: repeat the
-    /// request to find out.
+    /// It has failed. If the commit <see cref="JournalStoreException.MayBeStored"/>, repeat the request to find out.
     /// </exception>
     SharedReply Exchange(SharedRequest request);
 

@@ -45,7 +45,7 @@ internal sealed class MemorySharedStore(Func<bool> isFull, Action<Action> perfor
         }
         catch (JournalStoreException exception) when (!exception.Full)
         {
-            throw new JournalStoreException(exception.Message, exception) { IsTaken = true };
+            throw new JournalStoreException(exception.Message, exception) { MayBeStored = true };
         }
 
         void Write()
