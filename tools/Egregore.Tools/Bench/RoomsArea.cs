@@ -142,6 +142,8 @@ public sealed class RoomsArea : IBenchArea
             }
 
             var messages = lines.Average(line => line.MessagesInPerSecond);
+            if (messages == 0)
+                throw new BenchException($"the clients of '{name}' counted no message from their server.");
             windows.Add(
                 new Window(
                     (server.CpuSeconds() - cpu) / seconds,

@@ -1,20 +1,14 @@
 // Runs CLIENTS clients that walk at RATE_HZ, in rooms that fill one after the other. Prints "joined", and then a JSON
 // line every second: the connected clients, the other players that each sees, and the messages received per second.
 import { Client } from '@colyseus/sdk';
-import WebSocket from 'ws';
 
 const clients = Number(process.env.CLIENTS),
   rateHz = Number(process.env.RATE_HZ);
 let messages = 0;
-const emit = WebSocket.prototype.emit;
-WebSocket.prototype.emit = function (name, ...rest) {
-  if (name === 'message') messages++;
-  return emit.call(this, name, ...rest);
-};
-
 const rooms = [];
 for (let i = 0; i < clients; i++)
   rooms.push(await new Client('ws://127.0.0.1:' + process.argv[2]).joinOrCreate('field'));
+for (const room of rooms) room.connection.transport.ws.addEventListener('message', () => messages++);
 console.log('joined');
 let tick = 0;
 setInterval(() => {
