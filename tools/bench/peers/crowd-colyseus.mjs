@@ -148,7 +148,8 @@ async function serve() {
   await server.listen(0, '127.0.0.1');
   console.log(`listening ${http.address().port}`);
   return () => {
-    const report = { Ticks: { Counts: [...ticks] } };
+    // It has no second thread that sends.
+    const report = { Ticks: { Counts: [...ticks] }, Sent: { Counts: [] } };
     ticks.fill(0);
     return report;
   };
