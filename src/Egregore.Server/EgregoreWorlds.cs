@@ -39,8 +39,8 @@ public sealed partial class EgregoreWorlds
     /// <exception cref="ReducerRejectedException">The reducer rejected the call, and nothing changed.</exception>
     /// <exception cref="RoomNotFoundException">There is no such room, and none can be created by that name.</exception>
     /// <exception cref="InvalidOperationException">
-    /// The world is unavailable or overloaded, the reducer is unknown or threw, or the journal could not store it. After
-    /// <c>StorageUnavailable</c>, the call may have run.
+    /// The world is unavailable or overloaded, the reducer is unknown or threw, or the journal could not store it.
+    /// After <c>StorageUnavailable</c>, the call may have run.
     /// </exception>
     /// <exception cref="TimeoutException">The world or its node gave no answer. The call may have run.</exception>
     public Task CallAsync(ReducerCall call, string? room = null) => RunAsync(call, room);
@@ -51,8 +51,8 @@ public sealed partial class EgregoreWorlds
     /// <exception cref="ReducerRejectedException">The reducer rejected the call, and nothing changed.</exception>
     /// <exception cref="RoomNotFoundException">There is no such room, and none can be created by that name.</exception>
     /// <exception cref="InvalidOperationException">
-    /// The world is unavailable or overloaded, the reducer is unknown or threw, or the journal could not store it. After
-    /// <c>StorageUnavailable</c>, the call may have run.
+    /// The world is unavailable or overloaded, the reducer is unknown or threw, or the journal could not store it.
+    /// After <c>StorageUnavailable</c>, the call may have run.
     /// </exception>
     /// <exception cref="TimeoutException">The world or its node gave no answer. The call may have run.</exception>
     public async Task<TValue> CallAsync<TValue>(ReducerCall<TValue> call, string? room = null) =>
