@@ -21,7 +21,7 @@ public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
     {
         var export = await games.ExportAsync("CoinRush", "c");
         // Pins the measured size. docs/reference/benchmarks.md has the aim.
-        Assert.InRange(new FileInfo(Path.Combine(export, Library)).Length, 1, 12_400_000);
+        Assert.InRange(new FileInfo(Path.Combine(export, Library)).Length, 1, 11_800_000);
     }
 
     [Fact]
