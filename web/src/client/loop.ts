@@ -20,8 +20,9 @@ export function runInPage(program: Program): () => void {
   let [steppedAtMs, isStopped, hasLeft] = [0, false, false];
   const runs = () => !isStopped && !hasLeft;
   const step = () => {
-    steppedAtMs = clockNow();
     if (runs()) program.step();
+    // Counted from its start, a slow step would look like a stall, and cause another one.
+    steppedAtMs = clockNow();
   };
   // After this event, a closed tab runs nothing more.
   addEventListener('pagehide', () => {
