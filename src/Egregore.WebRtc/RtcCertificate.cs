@@ -1,13 +1,14 @@
 using System.Security.Cryptography;
+using Org.BouncyCastle.Asn1;
 using Org.BouncyCastle.Asn1.X509;
 using Org.BouncyCastle.Asn1.X9;
 using Org.BouncyCastle.Crypto;
+using Org.BouncyCastle.Crypto.Digests;
+using Org.BouncyCastle.Crypto.EC;
 using Org.BouncyCastle.Crypto.Generators;
-using Org.BouncyCastle.Crypto.Operators;
 using Org.BouncyCastle.Crypto.Parameters;
-using Org.BouncyCastle.Math;
+using Org.BouncyCastle.Crypto.Signers;
 using Org.BouncyCastle.Security;
-using Org.BouncyCastle.X509;
 
 namespace Egregore.WebRtc;
 
@@ -21,6 +22,10 @@ public sealed class RtcCertificate
         X9ObjectIdentifiers.IdECPublicKey,
         X9ObjectIdentifiers.Prime256v1
     );
+
+    internal static readonly ECDomainParameters Curve = new(CustomNamedCurves.GetByOid(X9ObjectIdentifiers.Prime256v1));
+
+    private static readonly AlgorithmIdentifier SignatureAlgorithm = new(X9ObjectIdentifiers.ECDsaWithSha256);
 
     internal RtcCertificate(byte[] der, AsymmetricKeyParameter privateKey)
     {
@@ -39,21 +44,39 @@ public sealed class RtcCertificate
     public static RtcCertificate Generate()
     {
         var keys = new ECKeyPairGenerator();
-        keys.Init(new ECKeyGenerationParameters(X9ObjectIdentifiers.Prime256v1, new SecureRandom()));
+        keys.Init(new ECKeyGenerationParameters(Curve, new SecureRandom()));
         var key = keys.GenerateKeyPair();
-        var now = TimeProvider.System.GetUtcNow().UtcDateTime;
-        var name = new X509Name("CN=" + Convert.ToHexString(RandomNumberGenerator.GetBytes(8)));
-        var generator = new X509V3CertificateGenerator();
-        generator.SetSerialNumber(BigInteger.One);
-        generator.SetIssuerDN(name);
-        generator.SetSubjectDN(name);
-        generator.SetNotBefore(now.AddDays(-1));
-        generator.SetNotAfter(now.AddDays(30));
-        generator.SetPublicKey(key.Public);
-        var certificate = generator.Generate(new Asn1SignatureFactory("SHA256withECDSA", key.Private));
-        return new RtcCertificate(certificate.GetEncoded(), key.Private);
+        // BouncyCastle's X509V3CertificateGenerator would keep all of its algorithms in a trimmed program.
+        var content = Describe((ECPublicKeyParameters)key.Public);
+        var signature = new DerBitString(Sign(content.GetDerEncoded(), key.Private));
+        var certificate = new X509CertificateStructure(content, SignatureAlgorithm, signature);
+        return new RtcCertificate(certificate.GetDerEncoded(), key.Private);
     }
 
     /// <summary>Returns the SHA-256 of a certificate as <c>AB:CD:…</c>.</summary>
     internal static string FingerprintOf(byte[] der) => BitConverter.ToString(SHA256.HashData(der)).Replace('-', ':');
+
+    /// <summary>Returns the part of a certificate that is signed (RFC 5280 section 4.1.2).</summary>
+    private static TbsCertificateStructure Describe(ECPublicKeyParameters key)
+    {
+        var now = TimeProvider.System.GetUtcNow().UtcDateTime;
+        var name = new X509Name("CN=" + Convert.ToHexString(RandomNumberGenerator.GetBytes(8)));
+        var content = new V3TbsCertificateGenerator();
+        content.SetSerialNumber(DerInteger.One);
+        content.SetSignature(SignatureAlgorithm);
+        content.SetIssuer(name);
+        content.SetSubject(name);
+        content.SetStartDate(new Time(now.AddDays(-1)));
+        content.SetEndDate(new Time(now.AddDays(30)));
+        content.SetSubjectPublicKeyInfo(new SubjectPublicKeyInfo(KeyAlgorithm, key.Q.GetEncoded(compressed: false)));
+        return content.GenerateTbsCertificate();
+    }
+
+    private static byte[] Sign(byte[] content, AsymmetricKeyParameter privateKey)
+    {
+        var signer = new DsaDigestSigner(new ECDsaSigner(), new Sha256Digest());
+        signer.Init(forSigning: true, privateKey);
+        signer.BlockUpdate(content, 0, content.Length);
+        return signer.GenerateSignature();
+    }
 }

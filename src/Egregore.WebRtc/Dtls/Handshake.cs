@@ -1,3 +1,6 @@
+using Org.BouncyCastle.Asn1.X509;
+using Org.BouncyCastle.Crypto;
+using Org.BouncyCastle.Crypto.Parameters;
 using Org.BouncyCastle.Tls;
 using Org.BouncyCastle.Tls.Crypto;
 using Org.BouncyCastle.Tls.Crypto.Impl;
@@ -48,7 +51,7 @@ internal sealed class Handshake(RtcCertificate certificate, string peerFingerpri
             throw Refusal("the peer's certificate does not match the fingerprint in its description");
         var parsed = encoding.Length <= CertificateBytesMax ? BcTlsCertificate.ParseCertificate(encoding) : null;
         return parsed?.SubjectPublicKeyInfo.Algorithm.Equals(RtcCertificate.KeyAlgorithm) == true
-            ? new BcTlsCertificate(this, parsed)
+            ? new P256Certificate(this, parsed)
             : throw Refusal($"the peer's certificate must have a P-256 key and at most {CertificateBytesMax} bytes");
     }
 
@@ -66,8 +69,22 @@ internal sealed class Handshake(RtcCertificate certificate, string peerFingerpri
             throw Refusal("the peer must present exactly one certificate");
     }
 
-    private BcDefaultTlsCredentialedSigner Credentials(TlsContext context) =>
-        new(new(context), this, certificate.PrivateKey, new([new BcTlsCertificate(this, certificate.Der)]), Ecdsa);
+    private BcDefaultTlsCredentialedSigner Credentials(TlsContext context)
+    {
+        var own = new P256Certificate(this, BcTlsCertificate.ParseCertificate(certificate.Der));
+        return new(new(context), this, certificate.PrivateKey, new([own]), Ecdsa);
+    }
+
+    /// <summary>Reads its key without the parser for all kinds of keys, which exported libraries leave out.</summary>
+    private sealed class P256Certificate(BcTlsCrypto crypto, X509CertificateStructure structure)
+        : BcTlsCertificate(crypto, structure)
+    {
+        protected override AsymmetricKeyParameter GetPublicKey()
+        {
+            var point = RtcCertificate.Curve.Curve.DecodePoint(m_keyInfo.PublicKey.GetOctets());
+            return new ECPublicKeyParameters(point, RtcCertificate.Curve);
+        }
+    }
 
     private sealed class Client(Handshake handshake) : DefaultTlsClient(handshake), TlsAuthentication
     {

@@ -1,4 +1,6 @@
+using System.Formats.Asn1;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Egregore.WebRtc.Dtls;
 using Org.BouncyCastle.Tls;
 using Org.BouncyCastle.Tls.Crypto.Impl.BC;
@@ -121,6 +123,38 @@ public sealed class DtlsSessionTests : IDisposable
         await HandshakeAsync(client, server);
 
         Assert.Contains("P-256", server.Session.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_certificate_whose_key_is_off_the_curve_is_refused()
+    {
+        var der = ClientCertificate.Der.ToArray();
+        using var parsed = X509CertificateLoader.LoadCertificate(der);
+        var point = parsed.GetPublicKey();
+        der[der.AsSpan().IndexOf(point) + point.Length - 1] ^= 1;
+        var invalid = new RtcCertificate(der, ClientCertificate.PrivateKey);
+        using var client = new End(invalid, ServerCertificate, isServer: false);
+        using var server = new End(ServerCertificate, invalid, isServer: true);
+
+        await HandshakeAsync(client, server);
+
+        Assert.Contains("Invalid point", server.Session.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_generated_certificate_is_current_and_signed_by_its_own_key()
+    {
+        using var parsed = X509CertificateLoader.LoadCertificate(ClientCertificate.Der);
+        using var key = parsed.GetECDsaPublicKey()!;
+        var parts = new AsnReader(ClientCertificate.Der, AsnEncodingRules.DER).ReadSequence();
+        var content = parts.ReadEncodedValue().ToArray();
+        parts.ReadSequence();
+        var signature = parts.ReadBitString(out _);
+
+        Assert.True(
+            key.VerifyData(content, signature, HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence)
+        );
+        Assert.InRange(TimeProvider.System.GetLocalNow().DateTime, parsed.NotBefore, parsed.NotAfter);
     }
 
     [Theory]
