@@ -12,6 +12,8 @@ internal static class CoinRushPlayer
     /// <summary>Whether the page is trying to connect to the server.</summary>
     public const string IsConnecting = $"(async () => (await {World}).status === 'connecting')()";
 
+    private const int KeyRepeatMs = 500;
+
     /// <summary>Makes the page wait for .NET before it joins, as in a game with queries.</summary>
     public static Task WaitForDotnetAsync(Player player) => player.Page.RouteAsync("**/main.js", async route =>
         {
@@ -30,8 +32,15 @@ internal static class CoinRushPlayer
         var before = await viewer.EvaluateAsync<double>(x);
         // Away from the nearer edge.
         var key = before < 20 ? "ArrowRight" : "ArrowLeft";
-        await mover.Page.Keyboard.DownAsync(key);
-        await viewer.UntilAsync($"{x}.then((x) => Math.abs(x - {before:0.###}) > 1)");
+        var seen = viewer.UntilAsync($"{x}.then((x) => Math.abs(x - {before:0.###}) > 1)");
+        // The key repeats, as a real one does. Others can see a player before its own page listens to keys.
+        while (!seen.IsCompleted)
+        {
+            await mover.Page.Keyboard.DownAsync(key);
+            await Task.WhenAny(seen, Task.Delay(KeyRepeatMs));
+        }
+
+        await seen;
         await mover.Page.Keyboard.UpAsync(key);
     }
 
