@@ -144,7 +144,8 @@ internal sealed partial class ZoneRunner
         }
 
         var seats = _sessions.All.ToLookup(session => session.IsSpectator, Seat (session) => session.Seat);
-        var watched = ZonesNear(seats[true]).Where(next => _existing.Contains(next, nowMs));
+        var cameras = ZonesNear(seats[true]).Concat(_sessions.All.SelectMany(ZonesNearSight));
+        var watched = cameras.Where(next => _existing.Contains(next, nowMs));
         foreach (var next in ZonesNear(seats[false]).Concat(watched))
             RequestWatch(next, isForBots: false, nowMs);
         // Bots look only at a zone whose players look back, or two zones would keep each other awake forever.
@@ -154,6 +155,17 @@ internal sealed partial class ZoneRunner
 
     private IEnumerable<ZoneId> ZonesNear(IEnumerable<Seat> seats) =>
         seats.Select(CellOf).OfType<Cell>().Distinct().SelectMany(cell => _map.Near(cell, _borderCells)).Distinct();
+
+    /// <summary>A sight's centre may be at a border whose copies no seat keeps up to date.</summary>
+    private IEnumerable<ZoneId> ZonesNearSight(Session session)
+    {
+        if (_transactor.Replicator.Sights.Of(session.Seat.Id)?.Centre is not { } centre)
+            return [];
+        var cell = Cell.Of(centre, _transactor.Definition.Motion!.IsFlat);
+        return _map.Near(cell, _borderCells).Where(SharesBorder);
+
+        bool SharesBorder(ZoneId next) => Math.Abs(next.X - _map.Here.X) <= 1 && Math.Abs(next.Z - _map.Here.Z) <= 1;
+    }
 
     private void RequestWatch(ZoneId next, bool isForBots, long nowMs)
     {

@@ -127,6 +127,26 @@ public sealed class SightTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_sight_at_a_border_sees_the_current_rows_beyond_it_however_far_its_seat_is()
+    {
+        // The border is at 256. Ada has been there, so her zone has a copy of the pellet.
+        var world = new TestWorld(() => new Petri { Zones = 32 });
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        ada.Call(Calls.Go(ada.Id, Position.At(250, 50)));
+        bob.Call(Calls.Go(bob.Id, Position.At(300, 50)));
+        bob.Call(Calls.Drop(1, Position.At(260, 50)));
+        world.Advance(seconds: 2);
+        ada.Call(Calls.Go(ada.Id, Position.At(10, 50)));
+        world.Advance(seconds: 10);
+        bob.Call(Calls.Drop(1, Position.At(261, 50)));
+
+        ada.Call(Calls.Peek(ada.Id, Position.At(255, 50)));
+        world.Advance(seconds: 2);
+
+        Assert.Equal(261, Assert.Single(ada.Rows<Pellet>()).At.X);
+    }
+
+    [Fact]
     public void A_rule_that_throws_is_logged_and_leaves_the_default_ranges()
     {
         _world.ExpectsExceptions = true;
