@@ -78,7 +78,9 @@
       items:
         - name: Run a room
           href: guides/rooms.md
-          keywords: lobby, invite friend, private room, room code, reconnect, rejoin, disconnect, kick, spectator
+          keywords: >-
+            lobby, invite friend, private room, room code, reconnect, rejoin, what happens when a player disconnects,
+            kick, spectator, game over screen, rematch
         - name: Set up matchmaking
           href: guides/matchmaking.md
           keywords: queue, ranked, Elo, MMR, rating, party, team
@@ -87,7 +89,7 @@
           keywords: couch co-op, local multiplayer, split screen, gamepad, controller
         - name: Add bots
           href: guides/bots.md
-          keywords: AI, computer opponent
+          keywords: AI, computer opponent, play against bots, single player
         - name: Add accounts
           href: guides/accounts.md
           keywords: login, sign in, authentication, OAuth, passkey, user
@@ -107,7 +109,7 @@
           keywords: JavaScript, TypeScript, render, canvas, sound, audio, text chat
         - name: Give your game its look
           href: guides/look.md
-          keywords: menu, title screen, UI, theme, chat box, touch controls
+          keywords: menu, title screen, UI, theme, chat box, touch controls, phone, mobile
         - name: Use React and Vite
           href: guides/react.md
         - name: Use Blazor
