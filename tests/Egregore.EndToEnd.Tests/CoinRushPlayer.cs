@@ -12,7 +12,7 @@ internal static class CoinRushPlayer
     /// <summary>Whether the page is trying to connect to the server.</summary>
     public const string IsConnecting = $"(async () => (await {World}).status === 'connecting')()";
 
-    private const int KeyRepeatMs = 500;
+    private static readonly TimeSpan KeyRepeat = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Makes the page wait for .NET before it joins, as in a game with queries.</summary>
     public static Task WaitForDotnetAsync(Player player) => player.Page.RouteAsync("**/main.js", async route =>
@@ -37,7 +37,7 @@ internal static class CoinRushPlayer
         while (!seen.IsCompleted)
         {
             await mover.Page.Keyboard.DownAsync(key);
-            await Task.WhenAny(seen, Task.Delay(KeyRepeatMs));
+            await seen.WaitAsync(KeyRepeat).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         await seen;
