@@ -12,8 +12,7 @@ internal static class EffectData
 {
     private const string Reducer = "$effect_part";
 
-    // A time in the year 8307. An offset of eleven hexadecimal digits adds at most 557 years.
-    private const long FarFutureMs = 200_000_000_000_000;
+    // An offset of eleven hexadecimal digits adds at most 557 years.
     private const int KeyDigits = 11;
 
     public static void Register(WorldBuilder world)
@@ -60,7 +59,7 @@ internal static class EffectData
 
     private static ScheduledId IdOf(string key, int index) =>
         new(
-            FarFutureMs + long.Parse(key.AsSpan(0, KeyDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture),
+            ScheduledCalls.NeverMs + long.Parse(key.AsSpan(0, KeyDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture),
             (ulong)index
         );
 }

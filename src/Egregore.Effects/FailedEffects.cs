@@ -14,6 +14,9 @@ internal sealed partial class FailedEffects : Module
     private const int ListedMax = 6;
     private const int ErrorLengthMax = 160;
 
+    // Keeps a transaction within its limit of changes.
+    private const int ChangedMax = 1_000;
+
     internal FailedEffects() { }
 
     /// <summary>Describes the newest failed effects: the name, the key and the error of each.</summary>
@@ -29,7 +32,7 @@ internal sealed partial class FailedEffects : Module
         static string Cut(string error) => error[..Math.Min(error.Length, ErrorLengthMax)];
     }
 
-    /// <summary>Starts failed effects again, with their idempotency keys, and returns their number.</summary>
+    /// <summary>Starts up to 1,000 failed effects again, with their idempotency keys. Returns their number.</summary>
     [Reducer(Internal = true)]
     private int RetryEffects(ReducerContext ctx, string key = "")
     {
@@ -39,7 +42,7 @@ internal sealed partial class FailedEffects : Module
         return failed.Length;
     }
 
-    /// <summary>Deletes failed effects, and returns their number.</summary>
+    /// <summary>Deletes up to 1,000 failed effects, and returns their number.</summary>
     [Reducer(Internal = true)]
     private int DiscardEffects(ReducerContext ctx, string key = "")
     {
@@ -51,7 +54,7 @@ internal sealed partial class FailedEffects : Module
 
     private static PendingEffect[] Remove(ReducerContext ctx, string key)
     {
-        var failed = Find(ctx, key);
+        var failed = Find(ctx, key).Take(ChangedMax).ToArray();
         if (key.Length > 0 && failed.Length == 0)
             throw ctx.Reject("No failed effect has this key.");
         foreach (var (id, _) in failed)

@@ -15,7 +15,7 @@ internal enum EffectState : byte
     /// <summary>An attempt has failed. The call begins the next one.</summary>
     Waiting = 1,
 
-    /// <summary>The last attempt has failed, and the game has not handled that. The call drops the effect.</summary>
+    /// <summary>The last attempt has failed, and the game has not handled that. The call is held for good.</summary>
     Failed = 2,
 }
 
@@ -93,23 +93,20 @@ internal static class Outbox
 
     private static byte[]? OnDue(ReducerContext ctx, PendingEffect effect)
     {
+        // A journal may hold a failed effect under a time that comes.
         if ((EffectState)effect.State == EffectState.Failed)
-        {
-            ctx.Log.Warning($"the failed effect {effect.Effect} ({effect.Key}) was never retried, and is dropped");
-            EffectData.Delete(ctx.Db, effect.Key);
-        }
+            Put(ctx, effect, EffectState.Failed, ScheduledCalls.HeldMs);
         else
-        {
             Put(ctx, effect, EffectState.Running);
-        }
-
         return null;
     }
 
     private static byte[]? OnEnd(ReducerContext ctx, EffectUpdate update)
     {
         var id = new ScheduledId(update.At, update.Id);
-        var effect = EffectCalls.Read(Calls(ctx.Db).Find(id)!)!;
+        var call = Calls(ctx.Db).Find(id)!;
+        var effect = EffectCalls.Read(call)!;
+        ctx.Continue(call);
         ctx.Cancel(id);
         // Log lines of the game's methods name the effect.
         ctx.Running = ctx.Db.Definition.FindReducer(effect.Effect);

@@ -31,8 +31,8 @@ public abstract partial class Game
 
     /// <summary>
     /// How long an empty room is stored, in minutes, unless it is <see cref="Rooms.KeepRoom">marked to keep</see> or
-    /// has a scheduled call. With 0, it is deleted when it goes to sleep. Default null: the server's
-    /// <c>RoomKeepDays</c>, which is also the upper limit.
+    /// has a scheduled call. With 0, it ends when it would go to sleep. It may depend on the room. Default null: the
+    /// server's <c>RoomKeepDays</c>, which is also the upper limit.
     /// </summary>
     public virtual int? RoomKeepMinutes => null;
 

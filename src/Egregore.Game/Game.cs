@@ -119,7 +119,8 @@ public abstract partial class Game : GameSystem
     /// </summary>
     /// <remarks>
     /// A hook runs in one transaction: first in the modules, then in these systems in order, and then in the game,
-    /// unless the list has <c>this</c> in another place. <c>OnLeave</c> and <c>OnSpectatorLeave</c> run in reverse.
+    /// unless the list has <c>this</c> in another place. <c>OnLeave</c>, <c>OnSpectatorLeave</c> and <c>OnRoomEnd</c>
+    /// run in reverse.
     /// </remarks>
     /// <example>
     /// <code>protected override IReadOnlyList&lt;GameSystem&gt; Systems => [new Movement(), new Scoring()];</code>
@@ -187,6 +188,7 @@ public abstract partial class Game : GameSystem
         {
             Saves.Register(world, this, Hooks.OnLoad);
             Outages.Register(world, Hooks.OnOutage);
+            RoomEnds.Register(world, Hooks);
         }
 
         var areas = Areas;

@@ -15,6 +15,8 @@ public abstract partial class GameSystem
 
         public bool HandlesOutage => Overrides(system => system.OnOutage);
 
+        public bool HandlesRoomEnd => Overrides(system => system.OnRoomEnd);
+
         public bool FiltersChat => Overrides(system => system.OnChat);
 
         /// <param name="ctx">The reducer's context.</param>
@@ -82,6 +84,8 @@ public abstract partial class GameSystem
 
         public void OnMatchEnd(ReducerContext ctx, MatchOutcome outcome) =>
             InOrder(system => system.OnMatchEnd(ctx, outcome));
+
+        public void OnRoomEnd(ReducerContext ctx, RoomEnd end) => InReverse(system => system.OnRoomEnd(ctx, end));
 
         public void OnLoad(ReducerContext ctx, SavedRoom save) => InOrder(system => system.OnLoad(ctx, save));
 

@@ -126,17 +126,31 @@ public abstract partial class GameSystem
     protected virtual void OnMatchEnd(ReducerContext ctx, MatchOutcome outcome) { }
 
     /// <summary>
+    /// Runs as a reducer, exactly once, before a room is deleted: after its players have left, and its pending calls
+    /// and effects have run. Return or pay the stakes that are still in its rows here. It has no sender. If it fails,
+    /// the room stays, the console shows it, and the server tries again. The main world never ends.
+    /// </summary>
+    /// <example><code>
+    /// protected override void OnRoomEnd(ReducerContext ctx, RoomEnd end)
+    /// {
+    ///     foreach (var stake in Stakes.Rows)
+    ///         Pay(stake.Player, stake.Coins);
+    /// }
+    /// </code></example>
+    protected virtual void OnRoomEnd(ReducerContext ctx, RoomEnd end) { }
+
+    /// <summary>
     /// Runs as a reducer when a room starts from a save, before anybody joins. The saved rows are already loaded,
-    /// <c>OnCreate</c> has only <see cref="ReducerContext.IsRebuild">rebuilt</see> the others, and scheduled calls keep
+    /// <c>OnCreate</c> has only <see cref="ReducerContext.IsRebuild">rebuilt</see> the others, and timers keep
     /// their remaining time. <c>ctx.Sender</c> is the player who loads it, or no player for an operator. A rejection
     /// refuses the load. The room can change shared rows only after <see cref="Saves.AllowSharedChanges"/>.
     /// </summary>
     protected virtual void OnLoad(ReducerContext ctx, SavedRoom save) { }
 
     /// <summary>
-    /// Runs as a reducer when a world that had players opens again after a restart, a failover or a deploy. Scheduled
-    /// calls that were due within ten minutes of the outage's start have been postponed by its length, except in a game
-    /// with zones. Use it to postpone the deadlines in your rows as well.
+    /// Runs as a reducer when a world that had players opens again after a restart, a failover or a deploy. Timers
+    /// that were due within ten minutes of the outage's start have been postponed by its length, and later ones enough
+    /// to stay behind them, except in a game with zones. Use it to postpone the deadlines in your rows as well.
     /// </summary>
     /// <param name="ctx">The reducer's context. It has no sender.</param>
     /// <param name="durationMs">The outage's length in milliseconds. After a crash, it is up to 20 s too long.</param>

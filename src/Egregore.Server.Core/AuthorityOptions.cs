@@ -51,6 +51,35 @@ public record AuthorityOptions : IValidatableObject
     [Range(0, 60)]
     public int LingerSeconds { get; init; } = 5;
 
+    /// <summary>
+    /// The maximum number of stored rooms, awake or asleep, for each node. At the limit, new rooms are refused.
+    /// </summary>
+    [Range(0, 10_000_000)]
+    public int RoomsMax { get; init; } = 1_000_000;
+
+    /// <summary>The maximum number of stored rooms that one player has created. Matches do not count.</summary>
+    [Range(1, 1_000_000)]
+    public int RoomsPerPlayerMax { get; init; } = 1_000;
+
+    /// <summary>How many rooms one IP address may create in a day, and how many matches in an hour.</summary>
+    [Range(1, 1_000_000)]
+    public int RoomsPerAddressMax { get; init; } = 5_000;
+
+    /// <summary>How long an empty room stays in memory, in seconds.</summary>
+    [Range(1, 86_400)]
+    public int RoomSleepSeconds { get; init; } = 30;
+
+    /// <summary>The longest time after which an unvisited room expires, in days. A kept room never does.</summary>
+    [Range(1, 36_500)]
+    public int RoomKeepDays { get; init; } = 90;
+
+    /// <summary>
+    /// For how long after its last player a room with scheduled calls stays open at least, in hours; a match for at
+    /// most one. Calls that are pending when it expires still run.
+    /// </summary>
+    [Range(0, 876_000)]
+    public int RoomWakeHours { get; init; } = 168;
+
     /// <summary>The limits for effects.</summary>
     public EffectOptions Effects { get; init; } = new();
 

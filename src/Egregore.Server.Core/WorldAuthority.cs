@@ -25,6 +25,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     private readonly WorldParts _parts;
     private readonly bool _opensOnDemand;
     private bool _isResting;
+    private volatile bool _hasStopped;
 
     /// <summary>Recovers the world from its journal. It runs once its <see cref="Loop"/> is started.</summary>
     /// <exception cref="JournalStoreException">The journal cannot be read.</exception>
@@ -32,7 +33,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     public WorldAuthority(WorldSetup setup, AuthorityServices services)
     {
         _services = services;
-        _opensOnDemand = setup.ReachableSinceMs is not null;
+        _opensOnDemand = setup.OpensOnDemand;
         Faults = setup.Faults;
         _parts = new WorldParts(setup, services, this);
         try
@@ -54,6 +55,9 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     public event Action<WorldFault>? Faulted;
 
     public bool HasFaulted { get; private set; }
+
+    /// <summary>Whether its loop has ended, in order or by a fault. Any thread.</summary>
+    public bool HasStopped => _hasStopped;
 
     public FaultHistory Faults { get; }
 
@@ -109,6 +113,22 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
 
     public void Dispose() => Loop.Dispose();
 
+    /// <summary>For a clock that jumps: when more than a tick or a fast loop is due next; null if nothing is.</summary>
+    /// <param name="loopMsMin">The shortest period of a loop that counts.</param>
+    public long? NextDueMs(int loopMsMin)
+    {
+        var nowMs = NowMs;
+        var hasPlayers = Transactor.Sessions.All.Any(session => session.DisconnectedMs is null);
+        if (hasPlayers || _parts.Effects is { IsBusy: true } || Transactor.Scheduler.IsHeldUp)
+            return nowMs;
+        var dueMs = Definition
+            .Reducers.Where(reducer => reducer.EveryMs >= loopMsMin)
+            .Select(loop => nowMs - (nowMs % loop.EveryMs) + loop.EveryMs)
+            .Append(NextDeadlineMs())
+            .Min();
+        return dueMs == long.MaxValue ? null : dueMs;
+    }
+
     /// <summary>For a host whose clock is paused: runs the calls and sends the rows that wait for a tick.</summary>
     public void ServeWithoutTick()
     {
@@ -151,6 +171,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         _parts.Links.Tick();
         // Everything that changes rows or positions runs before the updates, so that it is sent in this tick.
         RunGame(nowMs);
+        _parts.Ending?.Tick(nowMs);
         _parts.Zone?.Tick(nowMs);
         _parts.Motion.Moderation.Tick(nowMs);
         _parts.Shared?.Leaderboards?.Tick(nowMs);
@@ -184,7 +205,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Loop.SetPrice(_parts.Pace?.Price ?? 1);
         _parts.Queue.WakesAlways = IsSlow || _isResting;
         if (_opensOnDemand)
-            Status.Publish(NowMs);
+            PublishStatus();
         _parts.Sender.FlushQueued();
     }
 
@@ -192,7 +213,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     {
         _services.Carried?.Save(Settings, Transactor.Db);
         Refresh();
-        Status.Publish(NowMs);
+        PublishStatus();
         ShutDown("the server is going down");
     }
 
@@ -249,7 +270,13 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         _parts.DropHooks.ReportAll(nowMs);
         _parts.Bots?.StandInAfterRestart(gone);
         _parts.RoomSeats?.Update(nowMs);
-        Status.Publish(nowMs);
+        PublishStatus();
+    }
+
+    private void PublishStatus()
+    {
+        Status.Publish(runsEffects: _parts.Effects is { IsBusy: true }, NowMs);
+        _parts.Ending?.Publish();
     }
 
     private void RunTicksUnlessSlow(long nowMs)
@@ -328,6 +355,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         _parts.Attendance.Update(nowMs);
         _parts.Effects?.Settle(nowMs);
         _parts.Ticks.RunDue(nowMs);
+        Transactor.Scheduler.StorePostponed();
         _parts.Checkpoints.StoreLast(nowMs);
     }
 
@@ -380,6 +408,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         StopPart(Transactor.Scheduler.AbandonPostponed);
         StopPart(() => _parts.Shared?.Stop());
         _parts.Statistics?.Stop();
+        _hasStopped = true;
     }
 
     /// <summary>After a fault, any part may be broken. The others still have to release what they hold.</summary>

@@ -4,6 +4,7 @@ using Egregore.Server.Core.Identity;
 using Egregore.Server.Core.Immunity;
 using Egregore.Server.Core.Joining;
 using Egregore.Server.Core.Leaving;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Links;
 using Egregore.Server.Core.Loop;
 using Egregore.Server.Core.Movement;
@@ -60,8 +61,8 @@ internal sealed class WorldParts
         Waiting = new WaitingCalls(time);
         Modules = new ModuleSet(transactor.Db, Sender, Log);
         Attendance = new RatedAttendance(transactor, Sessions);
-        if (setup.ReachableSinceMs is { } sinceMs)
-            transactor.Sessions.AwaitResume(sinceMs);
+        if (setup.OpensOnDemand)
+            transactor.Sessions.AwaitResume(time.NowMs());
         var gameLog = ConnectGameLog(services);
         if (setup.Definition.FindReducer(EffectCalls.Reducer) is not null)
             Effects = new EffectRunner(settings, transactor, Sessions, services, gameLog, setup.Log);
@@ -73,9 +74,10 @@ internal sealed class WorldParts
             var idleSeconds = game.RoomIdleSeconds;
             RoomSeats = new RoomSeats(options, Sessions, transactor, room, Room, idleSeconds, services.Visits, Log);
             Pace = new RoomPace(idleSeconds, options, Sessions, services.Slots, HasFastLoops(setup.Definition));
+            Ending = new RoomEnding(game, transactor, Room, Effects, Log);
         }
 
-        Status = new RoomStatus(transactor, Room, Sessions, Pace);
+        Status = new RoomStatus(transactor, Room, Pace, setup.Room);
 
         // The netcode.
         Links = new LinkControl(settings, transactor.Db, Sessions, services);
@@ -140,7 +142,6 @@ internal sealed class WorldParts
             transactor,
             Sessions,
             Room,
-            Status,
             departures,
             bans,
             Kicks,
@@ -404,6 +405,9 @@ internal sealed class WorldParts
 
     /// <inheritdoc cref="RoomSeats"/>
     public RoomPace? Pace { get; }
+
+    /// <inheritdoc cref="RoomSeats"/>
+    public RoomEnding? Ending { get; }
 
     public RoomStatus Status { get; }
 

@@ -34,6 +34,7 @@ internal sealed class WorldSettings
         };
         SendRateHz = Math.Min(options.TickRateHz, Options.TickRateHz);
         SpectatorsMax = game.SpectatorsMax;
+        RoomKeepMinutes = game.RoomKeepMinutes;
     }
 
     public Game Game { get; }
@@ -55,6 +56,9 @@ internal sealed class WorldSettings
 
     /// <summary>Each zone admits this many.</summary>
     public int SpectatorsMax { get; }
+
+    /// <inheritdoc cref="Game.RoomKeepMinutes"/>
+    public int? RoomKeepMinutes { get; }
 
     /// <summary>The name of the world, the room or the zone.</summary>
     public string Name => Options.World;

@@ -37,10 +37,8 @@ internal sealed record WorldSetup(
     /// <summary>Null for the main world and for zones.</summary>
     public RoomSetup? Room { get; init; }
 
-    /// <summary>
-    /// For a world that opens on demand: the time since which players could have resumed the sessions in its journal.
-    /// </summary>
-    public long? ReachableSinceMs { get; init; }
+    /// <summary>Whether it sleeps while it is empty, as rooms and zones do on a server.</summary>
+    public bool OpensOnDemand { get; init; }
 
     /// <summary>The player whose device has hosted this world before, and for whom it does not wait.</summary>
     public PeerId? FormerHost { get; init; }
@@ -75,9 +73,15 @@ internal sealed record RoomSetup(bool IsMatch, bool IsPrivate, Action<Occupancy>
     public const string PrivatePrefix = "p-";
     public const string MatchPrefix = "m-";
 
+    /// <summary>Whether a player may be the first in the room. It must not block.</summary>
+    public Predicate<PeerId> MayCreate { get; init; } = static _ => true;
+
     /// <summary>A room's name says what kind it is.</summary>
-    public static RoomSetup Of(string name, Action<Occupancy> seatsChanged) =>
-        new(name.StartsWith(MatchPrefix, StringComparison.Ordinal), IsPrivateName(name), seatsChanged);
+    public static RoomSetup Of(string name, Action<Occupancy> seatsChanged, Predicate<PeerId> mayCreate) =>
+        new(name.StartsWith(MatchPrefix, StringComparison.Ordinal), IsPrivateName(name), seatsChanged)
+        {
+            MayCreate = mayCreate,
+        };
 
     public static bool IsPrivateName(string name) =>
         name.StartsWith(PrivatePrefix, StringComparison.Ordinal) || InstanceRooms.IsInstance(name);

@@ -5,6 +5,7 @@ using Egregore.Server.Core;
 using Egregore.Server.Core.Faults;
 using Egregore.Server.Core.Identity;
 using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Matchmaking;
 using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Core.Zones;
@@ -146,7 +147,9 @@ public static class EgregoreServices
         services.TryAddSingleton<MainWorld>();
         services.AddHostedService(s => s.GetRequiredService<MainWorld>());
         services.TryAddSingleton<RoomWaker>();
-        services.TryAddSingleton<RoomRetention>();
+        services.TryAddSingleton(s =>
+            s.GetService<INodes>()?.Rooms ?? ActivatorUtilities.CreateInstance<RoomFolders>(s)
+        );
         services.TryAddSingleton<GameRooms>();
         services.AddHostedService(s => s.GetRequiredService<GameRooms>());
         services.TryAddSingleton<WorldWatchdog>();

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Egregore.Protocol;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;
 using Egregore.Server.Operations;
@@ -96,7 +97,7 @@ public sealed partial class EgregoreWorlds
     /// <exception cref="ReducerRejectedException"><c>OnLoad</c> has rejected it.</exception>
     /// <exception cref="InvalidOperationException">No room can be opened, or <c>OnLoad</c> threw.</exception>
     public async Task<string> LoadRoomAsync(ReadOnlyMemory<byte> file, CancellationToken cancellationToken = default) =>
-        await _saves.LoadAsync(file.Span, GameRoom.ServerAddress, cancellationToken);
+        await _saves.LoadAsync(file.Span, StoredRoom.ServerAddress, cancellationToken);
 
     private async Task<ReadOnlyMemory<byte>> RunAsync(ReducerCall call, string? room)
     {

@@ -139,39 +139,11 @@ public sealed record ServerOptions : AuthorityOptions
     public int HttpConnectionsMax { get; init; } = 2_048;
 
     /// <summary>
-    /// The maximum number of stored rooms, awake or asleep. At the limit, a new room evicts an idle one.
-    /// </summary>
-    [Range(0, 1_000_000)]
-    public int RoomsMax { get; init; } = 10_000;
-
-    /// <summary>
-    /// The maximum number of named and private rooms that were created from one IP address, and separately of its
-    /// matches. At the limit, a new room evicts that address's longest-idle one.
-    /// </summary>
-    [Range(1, 1_000_000)]
-    public int RoomsPerAddressMax { get; init; } = 250;
-
-    /// <summary>
     /// The rate limit for wrong codes of private rooms and matches from one IP address. Above it, all codes from that
     /// address are refused for a while.
     /// </summary>
     [Range(1, 10_000)]
     public int WrongCodesPerMinute { get; init; } = 60;
-
-    /// <summary>How long an empty room stays in memory, in seconds.</summary>
-    [Range(1, 86_400)]
-    public int RoomSleepSeconds { get; init; } = 30;
-
-    /// <summary>The longest time that an unvisited room is stored, in days. It is then deleted with its rows.</summary>
-    [Range(1, 36_500)]
-    public int RoomKeepDays { get; init; } = 90;
-
-    /// <summary>
-    /// For how long after its last player a room can set new times at which to wake, in hours; a match can for at most
-    /// one. It ends chains of scheduled calls in abandoned rooms. 0: scheduled calls wake no room.
-    /// </summary>
-    [Range(0, 876_000)]
-    public int RoomWakeHours { get; init; } = 168;
 
     /// <summary>The maximum number of rooms in the room list. Rooms with a free seat come first.</summary>
     [Range(0, 10_000)]

@@ -232,17 +232,20 @@ public sealed partial class TestPlayer : PlayerClient
 
     internal TestPlayer WaitUntilJoined()
     {
-        // Before the first pong, the lead is a guess, and an input could be late.
-        _world.AdvanceUntil(() => IsRefused() || (IsConnected && ClientCore.IsReady && ClientCore.ServerRttMs >= 0));
-        if (!IsRefused())
+        _world.AdvanceUntil(() => HasJoinedOrIsRefused);
+        if (!IsRefused)
             return this;
         var refusal = ClientCore.ServerRefusal!;
         Client.End();
         var cause = refusal.Code == RefusalCode.Internal ? _world.Logger.LastException : null;
         throw new InvalidOperationException($"The server refused {Name} ({refusal.Code}): {refusal.Text}", cause);
-
-        bool IsRefused() => ClientCore is { MovedTo: null, ServerRefusal: not null };
     }
+
+    // Before the first pong, the lead is a guess, and an input could be late.
+    internal bool HasJoinedOrIsRefused =>
+        IsRefused || (IsConnected && ClientCore.IsReady && ClientCore.ServerRttMs >= 0);
+
+    private bool IsRefused => ClientCore is { MovedTo: null, ServerRefusal: not null };
 
     protected override double NowMs => Client.NowMs;
 

@@ -32,7 +32,8 @@ public sealed class TestWorld<TGame>(ulong seed = 1, TestWorldOptions? options =
 /// </summary>
 /// <remarks>
 /// Time passes only in <see cref="Advance"/>, and in methods that wait for the server. It is not thread-safe, but
-/// separate instances can run in parallel. Modules run without their <c>ServerModule</c>, and rooms never sleep.
+/// separate instances can run in parallel. Modules run without their <c>ServerModule</c>. Rooms sleep, wake
+/// and end as on a server.
 /// </remarks>
 public partial class TestWorld
 {
@@ -46,7 +47,6 @@ public partial class TestWorld
     private readonly Dictionary<(PeerId From, PeerId To), TestNetwork> _paths = [];
     private readonly DeterministicRandom _lineSeeds;
     private byte[]? _reputations;
-    private string[] _interrupted = [];
     private int _addresses;
 
     /// <summary>Starts the server.</summary>
@@ -131,8 +131,8 @@ public partial class TestWorld
     /// <summary>Gets the name of a world that has faulted, in place of the test.</summary>
     internal Action<string, Exception>? WorldFaulted { get; init; }
 
-    /// <summary>Gets the name of a world that does not restart, because it was taken or cannot recover.</summary>
-    internal Action<string>? WorldEnded { get; init; }
+    /// <summary>Called if the main world does not restart, because it was taken or cannot recover.</summary>
+    internal Action? MainEnded { get; init; }
 
     internal TestLogger Logger { get; } = new();
 
@@ -217,15 +217,15 @@ public partial class TestWorld
 
     /// <summary>
     /// The server's rows of a table, private ones too, in the order of their keys. For an account-scoped or game-scoped
-    /// table, these are the rows of all players.
+    /// table, these are the rows of all players. A room that sleeps is woken, and one that has ended has none.
     /// </summary>
     /// <param name="room">Null for the main world.</param>
     /// <exception cref="InvalidOperationException">The server is down.</exception>
     public IReadOnlyList<TRow> Rows<TRow>(string? room = null)
         where TRow : class, IFlatTable<TRow> =>
-        Server?.Shared is { } shared && shared.Has<TRow>()
-            ? shared.Read(db => db.Rows<TRow>())
-            : World(room).Transactor.Db.Rows<TRow>();
+        Server?.Shared is { } shared && shared.Has<TRow>() ? shared.Read(db => db.Rows<TRow>())
+        : room is { Length: > 0 } && !HasRoom(room) ? new Database(RunningServer.Definition).Rows<TRow>()
+        : World(room).Transactor.Db.Rows<TRow>();
 
     /// <summary>The server's position of a player or a bot; null if it is not in the world.</summary>
     /// <param name="player">Its id.</param>
@@ -244,13 +244,13 @@ public partial class TestWorld
 
     /// <summary>Runs a reducer as the server, even an internal one, and advances time until it is durable.</summary>
     /// <param name="call">As in <c>MyGame.Calls.Grant(player, 10)</c>.</param>
-    /// <param name="room">Null for the main world.</param>
+    /// <param name="room">Null for the main world. A room that this call creates is kept, as on a server.</param>
     /// <exception cref="ReducerRejectedException">The reducer rejected the call.</exception>
     /// <exception cref="InvalidOperationException">The reducer threw, or the server could not run it.</exception>
     public void Call(ReducerCall call, string? room = null)
     {
         var pending = new TestCall(this, call);
-        World(room).Requests.Call(call, outcome => pending.Settle(outcome.Code, outcome.Text));
+        WorldToCall(room).Requests.Call(call, outcome => pending.Settle(outcome.Code, outcome.Text));
         pending.Wait();
     }
 
@@ -262,7 +262,7 @@ public partial class TestWorld
     public TValue Call<TValue>(ReducerCall<TValue> call, string? room = null)
     {
         var pending = new TestCall<TValue>(this, call);
-        World(room).Requests.Call(call, outcome => pending.Settle(outcome.Code, outcome.Text, outcome.Value));
+        WorldToCall(room).Requests.Call(call, outcome => pending.Settle(outcome.Code, outcome.Text, outcome.Value));
         return pending.Wait();
     }
 
@@ -291,19 +291,14 @@ public partial class TestWorld
             server.Kill();
         else
             server.Stop();
-        _interrupted = server.WorldsWithEffects;
     }
 
     /// <summary>Starts the server from its journals.</summary>
     /// <exception cref="InvalidOperationException">The server is already running.</exception>
-    public void StartServer()
-    {
+    public void StartServer() =>
         Server = Server is null
             ? new VirtualServer(this, _reputations)
             : throw new InvalidOperationException("The server is already running.");
-        foreach (var room in _interrupted)
-            Server.World(room);
-    }
 
     /// <summary>Adds a player without waiting for it.</summary>
     /// <remarks>A modified client runs its own <paramref name="game"/>.</remarks>
@@ -339,7 +334,7 @@ public partial class TestWorld
 
     internal VirtualClient? ClientOf(PeerId peer, string room) => _clients.GetValueOrDefault((peer, room));
 
-    /// <summary>The names of all worlds that have been opened.</summary>
+    /// <summary>The names of all worlds that have a journal.</summary>
     internal string[] Stored => [.. _journals.Keys.Order(StringComparer.Ordinal)];
 
     internal MemorySharedStore SharedStore =>
@@ -359,15 +354,18 @@ public partial class TestWorld
             Clock.After(0, ExceptionDispatchInfo.Capture(exception).Throw);
     }
 
-    internal WorldAuthority World(string? room) =>
-        (Server ?? throw new InvalidOperationException("The server is down.")).World(room ?? "");
+    internal WorldAuthority World(string? room) => RunningServer.World(room ?? "");
+
+    private VirtualServer RunningServer => Server ?? throw new InvalidOperationException("The server is down.");
 
     private TestNetwork NextNetwork() =>
         Options.Lines is { } kind ? new VirtualLine(kind, _lineSeeds.NextUInt64()).ToServer : Options.Network;
 
-    private bool Run(double seconds, Func<bool>? until)
+    private bool Run(double seconds, Func<bool>? until) => RunUntil(Deadline(seconds), until);
+
+    private bool RunUntil(long untilUs, Func<bool>? until)
     {
-        var holds = Clock.Run(Deadline(seconds), until);
+        var holds = Clock.Run(untilUs, until);
         var failure = Logger.Unreported;
         Logger.Unreported = null;
         return failure is null || ExpectsExceptions ? holds : throw failure;

@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using Egregore.Client.Core;
 using Egregore.Protocol;
+using Egregore.Server.Core.Lifecycle;
+using Egregore.Server.Core.Routing;
 
 namespace Egregore.Testing;
 
@@ -31,6 +33,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     private int _batched;
     private int _retryMs = RetryFirstMs;
     private long _connectAtMs;
+    private bool _hasConnected;
 
     public ClientCore ClientCore { get; set; } = null!;
 
@@ -84,12 +87,10 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         var isRefused = ClientCore.ConnectionState == ConnectionState.Refused;
         if (Connection is not null || IsOffline || NowMs < _connectAtMs || isRefused)
             return;
-        if (
-            test.Server is not { } server
-            || (test.Endpoint?.Invoke(this) ?? server.TryOpen(WorldName)?.Router) is not { } endpoint
-        )
+        Refusal? refusal = null;
+        if (test.Server is not { } server || (test.Endpoint?.Invoke(this) ?? Enter(server, out refusal)) is not { } endpoint)
         {
-            ClientCore.ServerUnreachable(null);
+            ClientCore.ServerUnreachable(refusal);
             _retryMs = Math.Min(2 * _retryMs, RetryMaxMs);
             _connectAtMs = NowMs + _retryMs;
             return;
@@ -101,7 +102,22 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         };
         ClientCore.ServerOpened(_ticket ?? server.Services.Tickets.IssueFor(key.Peer), NowMs);
         _ticket = null;
+        _hasConnected = true;
         Flush();
+    }
+
+    /// <summary>A test's first join creates any room. A private room or a match that has ended stays gone.</summary>
+    private MessageRouter? Enter(VirtualServer server, out Refusal? refusal)
+    {
+        var isGone =
+            _hasConnected
+            && RoomNames.IsReservedName(WorldName)
+            && !RoomNames.IsZone(WorldName)
+            && server.Store.Find(WorldName) is null;
+        var answer = isGone ? RoomRefusal.Unknown : server.Create(WorldName, address);
+        var code = isGone ? RefusalCode.RoomNotFound : RefusalCode.Rejected;
+        refusal = answer == RoomRefusal.None ? null : new Refusal { Code = code, Text = RoomRefusals.Describe(answer) };
+        return refusal is null ? server.TryOpen(WorldName)?.Router : null;
     }
 
     /// <summary>Sends the batched messages to the server as one message.</summary>

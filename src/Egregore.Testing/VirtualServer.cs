@@ -4,18 +4,19 @@ using Egregore.Server.Core.Effects;
 using Egregore.Server.Core.Faults;
 using Egregore.Server.Core.Identity;
 using Egregore.Server.Core.Immunity;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Loop;
-using Egregore.Server.Core.Sessions;
 using Egregore.Server.Core.Shared;
 using Egregore.Server.Core.Zones;
 using Egregore.World;
 using Egregore.World.Journal;
 using Egregore.World.Zones;
+using Microsoft.Extensions.Logging;
 
 namespace Egregore.Testing;
 
-/// <summary>One run of a server process: the main world, and the rooms and zones that have been opened.</summary>
-internal sealed partial class VirtualServer : IZoneTransport
+/// <summary>One run of a server process: the main world, and the life of its rooms and zones.</summary>
+internal sealed partial class VirtualServer : IZoneTransport, IRoomHost
 {
     /// <summary>Names the shared tables in <see cref="TestWorld.Disk"/>; no room has this name.</summary>
     public const string SharedJournal = "(shared)";
@@ -24,14 +25,14 @@ internal sealed partial class VirtualServer : IZoneTransport
     private const double ZoneLatencyMs = 0.5;
 
     private readonly TestWorld _test;
-    private readonly SortedDictionary<string, WorldSupervisor> _worlds = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, Occupancy> _seats = new(StringComparer.Ordinal);
-    private readonly long _startedMs;
+    private readonly VirtualRooms _store;
+    private readonly string _gameName;
+    private readonly int _playersMax;
+    private WorldSupervisor? _main;
 
     public VirtualServer(TestWorld test, byte[]? reputations)
     {
         _test = test;
-        _startedMs = test.Clock.NowMs;
         Scheduler = new VirtualScheduler(test.Clock, delayMs: 0);
         JournalScheduler = new VirtualScheduler(test.Clock, CommitMs);
         SharedScheduler = new VirtualScheduler(test.Clock, CommitMs);
@@ -42,7 +43,12 @@ internal sealed partial class VirtualServer : IZoneTransport
         var services = test.Services;
         var config = new GameConfig(key => test.Config.TryGetValue(key, out var value) ? value : null);
         var game = test.NewGame();
+        _gameName = game.Name;
+        _playersMax = game.PlayersMax;
         var definition = Definition = GameBounds.Define(game, options);
+        // Before the shared tables adopt the new schema: after a refusal, the previous release must still start.
+        foreach (var name in test.Stored)
+            CheckSchema(name);
         if (SharedData.IsUsedBy(definition) || SharedSchema.IsIn(test.SharedStore))
         {
             Shared = new SharedData(
@@ -78,11 +84,17 @@ internal sealed partial class VirtualServer : IZoneTransport
         };
         Port = new VirtualPort(test.Clock, test.Options.DatagramDelayMs);
         Services.Datagrams.Draining += _ => Port.Drain();
+        _store = new VirtualRooms(test);
+        Life = new RoomLife(this, _store, options, test.Clock, test.Logger);
         World("");
-        // As on a real server, time passes in a room whether or not a player comes back.
-        foreach (var room in test.Stored.Where(name => !ZoneId.TryParse(name, out _)))
-            World(room);
+        foreach (var room in test.Stored.Where(name => name.Length > 0))
+            _store.Find(room);
+        After(0, Sweep);
     }
+
+    public RoomLife Life { get; }
+
+    public IRoomStore Store => _store;
 
     public AuthorityServices Services { get; }
 
@@ -92,7 +104,8 @@ internal sealed partial class VirtualServer : IZoneTransport
     public WorldDefinition Definition { get; }
 
     /// <summary>The worlds that are open, and are not restarting.</summary>
-    public IEnumerable<WorldAuthority> Running => _worlds.Values.Select(one => one.World).OfType<WorldAuthority>();
+    public IEnumerable<WorldAuthority> Running =>
+        Life.Rooms.Select(room => room.World).Prepend(_main?.World).OfType<WorldAuthority>();
 
     /// <summary>Null if the game has no shared tables.</summary>
     public SharedData? Shared { get; }
@@ -111,46 +124,116 @@ internal sealed partial class VirtualServer : IZoneTransport
 
     public string Node => "";
 
-    /// <summary>The worlds that a real server would restart automatically, to finish their effects.</summary>
-    public string[] WorldsWithEffects =>
-        [.. _worlds.Where(one => one.Value.Latest.Parts.Effects?.HasPending == true).Select(one => one.Key)];
+    bool IRoomHost.IsAlone => true;
+
+    bool IRoomHost.IsDraining => false;
 
     /// <summary>Opens a world unless it is open. While it restarts, this is its newest instance.</summary>
     /// <param name="name">The name of a room or a zone; empty for the main world.</param>
     /// <exception cref="ArgumentException">The game has no rooms.</exception>
     public WorldAuthority World(string name)
     {
-        if (_worlds.TryGetValue(name, out var supervisor))
-            return supervisor.Latest;
-        var faults = new FaultHistory();
-        var first = Open(name, faults, _startedMs);
-        _worlds[name] = supervisor = new WorldSupervisor(first, () => Open(name, faults, _test.NowMs), _test.Clock);
-        supervisor.Ended += () => _test.WorldEnded?.Invoke(name);
-        supervisor.Start();
-        return first;
+        if (name.Length == 0)
+            return (_main ??= StartMain()).Latest;
+        RequireRooms(name);
+        Life.Wake(name);
+        return Life.Find(name)!.Latest!;
     }
 
-    private WorldAuthority Open(string name, FaultHistory faults, long reachableSinceMs)
+    /// <summary>Like <see cref="World"/>; null if it cannot open, is restarting, or is falling asleep.</summary>
+    public WorldAuthority? TryOpen(string name)
+    {
+        // Waiting for it would run the clock from within one of its events.
+        if (Life.Find(name) is { IsHeld: true, IsAwake: false, Latest.HasStopped: false })
+            return null;
+        try
+        {
+            World(name);
+            return name.Length == 0 ? _main!.World : Life.Find(name)!.Visit();
+        }
+        catch (Exception e) when (e is JournalStoreException or EgregoreEnvironmentException && !IsInvalid(e))
+        {
+            return null;
+        }
+
+        bool IsInvalid(Exception e) => e is EgregoreEnvironmentException { Message: not WorldSupervisor.CannotRecover };
+    }
+
+    /// <summary>Creates a room unless it exists, as a request from an address does.</summary>
+    /// <exception cref="ArgumentException">The game has no rooms.</exception>
+    public RoomRefusal Create(string name, string address)
+    {
+        if (name.Length == 0 || RoomNames.IsZone(name))
+            return RoomRefusal.None;
+        RequireRooms(name);
+        return Life.Create(name, address);
+    }
+
+    public bool IsRunning(string name) => (name.Length == 0 ? _main?.World : Life.Find(name)?.World) is not null;
+
+    /// <summary>Drops a main world that has ended, so that it opens again as on another node.</summary>
+    public void ForgetMain()
+    {
+        if (_main is { } world)
+            _test.Clock.After(0, world.Dispose);
+        _main = null;
+    }
+
+    WorldAuthority IRoomHost.Open(string name, IJournalStore journal, RoomSetup? room, FaultHistory faults) =>
+        Open(name, journal, room, faults);
+
+    void IRoomHost.WakeOnAnyNode(string name) => Life.Wake(name);
+
+    ILogger IRoomHost.LogOf(string name) => _test.Logger;
+
+    private void Sweep()
+    {
+        After(RoomLife.SweepEveryMs, Sweep);
+        Life.Sweep();
+    }
+
+    private void RequireRooms(string name)
+    {
+        if (_playersMax == 0 && !RoomNames.IsZone(name))
+            throw new ArgumentException($"{_gameName} has no rooms: its PlayersMax is 0.", nameof(name));
+    }
+
+    /// <exception cref="SchemaRefusedException">This release cannot migrate the world's rows.</exception>
+    private void CheckSchema(string name)
+    {
+        try
+        {
+            if (WorldRecovery.Preview(Definition, _test.Journal(name)) is { IsRefused: true } plan)
+                throw plan.ToException(name.Length == 0 ? "its world" : $"the room or zone {name}");
+        }
+        catch (JournalStoreException)
+        {
+            // It shows when that world opens.
+        }
+    }
+
+    private WorldSupervisor StartMain()
+    {
+        var faults = new FaultHistory();
+        var supervisor = new WorldSupervisor(OpenMain(), OpenMain, _test.Clock);
+        supervisor.Ended += () => _test.MainEnded?.Invoke();
+        supervisor.Start();
+        return supervisor;
+
+        WorldAuthority OpenMain() => Open("", _test.Journal(""), room: null, faults);
+    }
+
+    private WorldAuthority Open(string name, IJournalStore journal, RoomSetup? room, FaultHistory faults)
     {
         var (game, options) = (_test.NewGame(), _test.Options.Server);
-        var isRoom = name.Length > 0 && !ZoneId.TryParse(name, out _);
-        if (isRoom && game.PlayersMax == 0)
-            throw new ArgumentException($"{game.Name} has no rooms: its PlayersMax is 0.", nameof(name));
         if (name.Length > 0)
-            options = options with { World = name, SessionsMax = isRoom ? game.PlayersMax : options.SessionsMax };
-        var schedulers = new Schedulers(Scheduler, JournalScheduler);
-        var setup = new WorldSetup(
-            game,
-            GameBounds.Define(game, options, isRoom ? name : ""),
-            options,
-            _test.Journal(name),
-            schedulers,
-            _test.Logger
-        )
+            options = options with { World = name, SessionsMax = room is null ? options.SessionsMax : game.PlayersMax };
+        var definition = GameBounds.Define(game, options, room is null ? "" : name);
+        var setup = new WorldSetup(game, definition, options, journal, new(Scheduler, JournalScheduler), _test.Logger)
         {
             Shared = Shared is null ? null : (Shared, name),
-            Room = isRoom ? RoomSetup.Of(name, seats => _seats[name] = seats) : null,
-            ReachableSinceMs = name.Length > 0 ? reachableSinceMs : null,
+            Room = room,
+            OpensOnDemand = name.Length > 0,
             Faults = faults,
             HostReports = name.Length == 0 && _test.Options.HasStatistics ? [] : null,
         };
@@ -159,34 +242,11 @@ internal sealed partial class VirtualServer : IZoneTransport
         return world;
     }
 
-    /// <summary>Like <see cref="World"/>; null if its storage fails, or it is restarting.</summary>
-    public WorldAuthority? TryOpen(string name)
-    {
-        try
-        {
-            World(name);
-            return _worlds[name].World;
-        }
-        catch (JournalStoreException)
-        {
-            return null;
-        }
-    }
-
-    public bool IsRunning(string name) => _worlds.GetValueOrDefault(name)?.World is not null;
-
-    /// <summary>Drops a world that has ended, so that it opens again as on another node.</summary>
-    public void Forget(string name)
-    {
-        if (_worlds.Remove(name, out var world))
-            _test.Clock.After(0, world.Dispose);
-    }
-
     /// <summary>The room list, with each room's serialized listing.</summary>
     public IEnumerable<(ListedRoom Room, byte[] Listing)> Listed()
     {
         var game = _test.NewGame();
-        foreach (var (name, seats) in _seats)
+        foreach (var (name, seats) in Life.Rooms.Select(room => (room.Name, room.Seats)))
         {
             if (seats is not { Players.Length: > 0 and var players, Listing: { } listing })
                 continue;
@@ -204,10 +264,9 @@ internal sealed partial class VirtualServer : IZoneTransport
     /// <summary>Stops gracefully: it notifies the players, and stores the remaining transactions.</summary>
     public void Stop()
     {
-        foreach (var supervisor in _worlds.Values)
-            supervisor.BeginStop();
-        foreach (var supervisor in _worlds.Values)
-            supervisor.Dispose();
+        BeginStop();
+        _main?.Dispose();
+        Array.ForEach(Life.Rooms, room => room.Stop());
         Region?.Stop();
         Shared?.Dispose();
     }
@@ -219,17 +278,16 @@ internal sealed partial class VirtualServer : IZoneTransport
         Scheduler.Kill();
         JournalScheduler.Kill();
         SharedScheduler.Kill();
-        foreach (var supervisor in _worlds.Values)
-            supervisor.BeginStop();
-        foreach (
-            var connection in _worlds
-                .Values.SelectMany(world => world.Latest.Sessions.Connections)
-                .Cast<VirtualConnection>()
-                .ToArray()
-        )
-        {
-            connection.Break();
-        }
+        BeginStop();
+        var worlds = Life.Rooms.Select(room => room.Latest).Prepend(_main?.Latest).OfType<WorldAuthority>();
+        foreach (var connection in worlds.SelectMany(world => world.Sessions.Connections).ToArray())
+            ((VirtualConnection)connection).Break();
+    }
+
+    private void BeginStop()
+    {
+        _main?.BeginStop();
+        Array.ForEach(Life.Rooms, room => room.BeginStop());
     }
 
     private void Deliver(ZoneId zone, byte[] message, ZoneCallback done)

@@ -14,6 +14,9 @@ internal static class EngineNames
     /// <summary>The reducer behind a game's <c>OnTick</c>.</summary>
     public const string Tick = "$tick";
 
+    /// <summary>The reducer behind a game's <c>OnRoomEnd</c>.</summary>
+    public const string RoomEnd = "$end";
+
     public const string RankedNames = "$names";
 
     /// <exception cref="ArgumentException">It is not a name that a game may use.</exception>

@@ -59,6 +59,9 @@ public sealed class WorldBuilder
     /// <summary>The game's <c>TeamOf</c>; null if it has none.</summary>
     internal Func<PeerId, int?>? TeamOf { get; set; }
 
+    /// <summary>Reads a room's phase from its rows; null for the main world.</summary>
+    internal Func<Database, RoomPhase>? PhaseOf { get; set; }
+
     /// <summary>The game's <c>SightOf</c>; null if it has none.</summary>
     internal Func<PeerId, Sight?>? SightOf { get; set; }
 
@@ -380,6 +383,7 @@ public sealed class WorldBuilder
             SmoothDelayMs = SmoothDelayMs,
             HidesPositions = HidesPositions,
             TeamOf = TeamOf,
+            PhaseOf = PhaseOf,
             SightOf = SightOf,
             Triggers = Triggers,
             Bot = BotRule,

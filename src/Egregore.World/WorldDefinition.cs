@@ -119,6 +119,9 @@ public sealed class WorldDefinition
     /// <inheritdoc cref="WorldBuilder.TeamOf"/>
     internal Func<PeerId, int?>? TeamOf { get; init; }
 
+    /// <inheritdoc cref="WorldBuilder.PhaseOf"/>
+    internal Func<Database, RoomPhase>? PhaseOf { get; init; }
+
     /// <inheritdoc cref="WorldBuilder.SightOf"/>
     internal Func<PeerId, Sight?>? SightOf { get; init; }
 
@@ -223,6 +226,7 @@ public sealed class WorldDefinition
             HasMeshModules = HasMeshModules,
             HidesPositions = HidesPositions,
             TeamOf = TeamOf,
+            PhaseOf = PhaseOf,
             SightOf = SightOf,
             Triggers = Triggers,
             Bot = Bot,

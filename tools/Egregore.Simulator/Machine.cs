@@ -45,7 +45,7 @@ internal sealed class Machine
             Disk = Write,
             ZoneLine = Carry,
             WorldFaulted = OnWorldFaulted,
-            WorldEnded = world => World!.Server?.Forget(world),
+            MainEnded = () => World!.Server?.ForgetMain(),
         };
         World.Logger.Logged = OnLogged;
         OnStarted();

@@ -52,7 +52,7 @@ internal sealed class Operator(TestWorld world, Ledger ledger, RunLog log)
     public void RetryEffects()
     {
         var call = new ReducerCall("retry_effects", ReducerDefinition.NoArguments.ToArray());
-        foreach (var running in world.Server!.Running.Where(one => one.Parts.Effects?.FailedEndsMs is not null))
+        foreach (var running in world.Server!.Running.Where(one => one.Parts.Effects?.FailedCount > 0))
             running.Requests.Call(call, _ => log.Count("retries of failed effects"));
     }
 

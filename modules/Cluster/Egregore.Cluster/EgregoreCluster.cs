@@ -89,7 +89,6 @@ public static class EgregoreCluster
         services.AddSingleton<IUsedNonces>(s => s.GetRequiredService<ClusterLogins>());
         services.AddSingleton<CrashDetector>();
         services.AddSingleton<ReputationSharer>();
-        services.AddSingleton<NewRooms>();
         services.AddSingleton<SchemaCheck>();
         // Orleans would log a stack trace for each call to a failed node.
         services.AddLogging(log => log.AddFilter("Orleans", LogLevel.Critical).AddFilter("Polly", LogLevel.None));
@@ -99,7 +98,7 @@ public static class EgregoreCluster
         services.AddOrleans(silo => Configure(silo, options, data));
         services.AddSingleton<IFatalErrorHandler, DeadNode>();
         services.AddHostedService<WarmUp>();
-        services.AddSingleton<RoomUpkeep>();
+        services.AddSingleton<LobbyReports>();
         services.AddSingleton<NodeRoster>();
         services.AddSingleton<WorldMover>();
         services.AddHostedService<NodeUpkeep>();

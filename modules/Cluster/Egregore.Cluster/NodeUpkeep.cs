@@ -9,7 +9,7 @@ namespace Egregore.Cluster;
 internal sealed partial class NodeUpkeep(
     ClusterLogins logins,
     ReputationSharer reputation,
-    RoomUpkeep rooms,
+    LobbyReports lobby,
     WorldMover mover,
     TimeProvider time,
     ILogger<NodeUpkeep> log
@@ -31,10 +31,8 @@ internal sealed partial class NodeUpkeep(
             RepeatAsync("sharing reputation", SecondMs, LogLevel.Debug, cancel =>
                 reputation.ShareAsync(all: ++seconds % ReputationEverySeconds == 0, cancel)
             ),
-            RepeatAsync("reporting to the lobby", SecondMs, LogLevel.Debug, rooms.ReportAsync),
-            RepeatAsync("waking rooms", SecondMs, LogLevel.Warning, rooms.WakeAsync),
-            RepeatAsync("moving worlds", SecondMs, LogLevel.Warning, mover.MoveAsync),
-            RepeatAsync("deleting old rooms", 60 * SecondMs, LogLevel.Warning, rooms.ExpireAsync)
+            RepeatAsync("reporting to the lobby", SecondMs, LogLevel.Debug, lobby.ReportAsync),
+            RepeatAsync("moving worlds", SecondMs, LogLevel.Warning, mover.MoveAsync)
         );
         await ShareAllAsync();
 

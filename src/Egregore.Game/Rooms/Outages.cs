@@ -6,6 +6,7 @@ namespace Egregore;
 /// <summary>
 /// Pauses a game's timers while its players wait for the server. World time is the Unix time, and cannot pause. So when
 /// a world that had players opens again, one transaction postpones the timers by the length of the outage.
+/// Appointments keep their times.
 /// </summary>
 /// <remarks>
 /// An outage is measured from the journal's last transaction. A world with a timer therefore records a heartbeat when
@@ -13,7 +14,7 @@ namespace Egregore;
 /// </remarks>
 internal static class Outages
 {
-    /// <summary>A call that is due later is an appointment, such as a daily reset, and keeps its time.</summary>
+    /// <summary>A timer that is due later moves only as far as it must to stay behind the earlier ones.</summary>
     private const long TimerMsMax = 600_000;
 
     private const string Name = "$outage";
@@ -47,29 +48,45 @@ internal static class Outages
 
     private static bool HasTimers(Game game, Transactor transactor, long atMs) =>
         transactor.Sessions.All.Any(session => !session.HasEnded)
-        && (game.HandlesOutage || TimersAt(transactor.Db, atMs).Any());
+        && (game.HandlesOutage || TimersOf(transactor.Db, untilMs: atMs + TimerMsMax).Any());
 
     // Zones move calls between worlds by their original times.
-    private static IEnumerable<ScheduledCall> TimersAt(Database db, long atMs) =>
+    private static IEnumerable<ScheduledCall> TimersOf(Database db, long untilMs) =>
         db.Definition.ZoneCells > 0
             ? []
             : db.Table(db.Definition.Scheduled)
-                .Rows.TakeWhile(call => call.At <= atMs + TimerMsMax)
-                .Where(call => !call.Reducer.StartsWith('$'));
+                .Rows.TakeWhile(call => call.At <= untilMs)
+                .Where(call => !call.IsAppointment && !ScheduledCalls.IsOfEngine(call));
+
+    /// <summary>The timers that an outage moves, with their new times.</summary>
+    private static IEnumerable<(ScheduledCall Timer, long AtMs)> MovesOf(Database db, long sinceMs, long durationMs)
+    {
+        var previous = new ScheduledId(long.MinValue, 0);
+        foreach (var timer in TimersOf(db, ScheduledCalls.NeverMs))
+        {
+            // Calls of one millisecond run in the order of their numbers.
+            var behindMs = previous.AtMs + (timer.Id > previous.Number ? 0 : 1);
+            var atMs = Math.Max(timer.At + (timer.At <= sinceMs + TimerMsMax ? durationMs : 0), behindMs);
+            if (atMs == timer.At)
+                yield break;
+            previous = new ScheduledId(atMs, timer.Id);
+            yield return (timer, atMs);
+        }
+    }
 
     private static void Postpone(ReducerContext ctx, long durationMs)
     {
         var calls = ctx.Db.Table(ctx.Db.Definition.Scheduled);
         // It lets Cancel find a call by its original id.
         var moved = (Table<ScheduledCall, ulong>)ctx.Db.Find(ReducerContext.MovedCallsName)!;
-        ScheduledCall[] timers = [.. TimersAt(ctx.Db, ctx.WorldTimeMs - durationMs)];
+        var timers = MovesOf(ctx.Db, ctx.WorldTimeMs - durationMs, durationMs).ToArray();
         ScheduledCall[] finished = [.. moved.Rows.Where(call => !calls.Contains(new ScheduledId(call.At, call.Id)))];
         ctx.Db.AllowChanges((3 * timers.Length) + finished.Length);
         foreach (var call in finished)
             moved.Delete(call.Id);
-        foreach (var timer in timers)
+        foreach (var (timer, atMs) in timers)
         {
-            var later = timer with { At = timer.At + durationMs };
+            var later = timer with { At = atMs };
             calls.Delete(new ScheduledId(timer.At, timer.Id));
             calls.Put(later);
             moved.Put(later with { Reducer = "", Arguments = default });

@@ -24,8 +24,9 @@ public static class Rooms
     public static void UnlockRoom(this ReducerContext ctx) => Put(ctx, RoomLock.Open);
 
     /// <summary>
-    /// Closes the room permanently. Everybody receives this transaction's rows and events, and is then disconnected,
-    /// which runs <c>OnLeave</c>. The server deletes the room with its rows. The main world only disconnects everybody.
+    /// Ends play for good. Everybody receives this transaction's rows and events, and is then disconnected, which runs
+    /// <c>OnLeave</c>. The calls that are scheduled by then still run. After them, <c>OnRoomEnd</c> runs, and the
+    /// server deletes the room with its rows. The main world only disconnects everybody.
     /// </summary>
     /// <param name="ctx">The reducer's context.</param>
     /// <param name="reason">The reason shown to the players. It is truncated to 200 characters.</param>
@@ -33,10 +34,15 @@ public static class Rooms
         Change(ctx, room => room with { IsClosed = true, Reason = Sanctions.Cut(reason) });
 
     /// <summary>
-    /// Marks the room as worth keeping. It is never evicted for a new room, and <see cref="Game.RoomKeepMinutes"/> does
-    /// not apply. The server still deletes it after <c>RoomKeepDays</c> without players.
+    /// Whether the room has been closed: by the game, by an operator, or because it has expired. Only the server knows:
+    /// a prediction gets false.
     /// </summary>
-    /// <remarks>Kept rooms can fill the server, so do not mark every room that a guest creates.</remarks>
+    public static bool IsRoomClosed(this ReducerContext ctx) => StateOf(ctx.Db) is { IsClosed: true };
+
+    /// <summary>
+    /// Keeps the room for good. It never expires, and ends only if the game or an operator closes it.
+    /// </summary>
+    /// <remarks>It stays in its creator's share of rooms, so do not mark every room that a guest creates.</remarks>
     /// <param name="ctx">The reducer's context.</param>
     /// <param name="keep">False removes the mark.</param>
     public static void KeepRoom(this ReducerContext ctx, bool keep = true) =>
@@ -56,7 +62,7 @@ public static class Rooms
         world.Lifecycle(ReopenName, ctx => Change(ctx, room => room with { IsClosed = false, Reason = "" }));
     }
 
-    /// <summary>The call with which an operator closes a room.</summary>
+    /// <summary>The call with which the server closes a room as the game would.</summary>
     internal static ReducerCall CloseCall(string reason) => new(CloseName, new KeptRoom { Reason = reason }.ToArray());
 
     internal static RoomLock LockOf(Database world) => (RoomLock)(world.Table<KeptMatch, int>().Find(0)?.State ?? 0);
@@ -81,7 +87,9 @@ public static class Rooms
             transactor.Rebuild("OnCreate", new(Game.CreateName, call.Options), Presence.IdOf(call.Creator), nowMs);
     }
 
-    internal static bool IsCopy(Database world) => world.Table<KeptRoom, int>().Find(0) is { IsCopy: true };
+    internal static KeptRoom? StateOf(Database world) => world.Table<KeptRoom, int>().Find(0);
+
+    internal static bool IsCopy(Database world) => StateOf(world) is { IsCopy: true };
 
     internal static void Change(ReducerContext ctx, Func<KeptRoom, KeptRoom> change)
     {

@@ -84,7 +84,8 @@ public static class Saves
                 {
                     Reducer = "",
                     Id = call.Number,
-                    At = call.At - load.Save.SavedAt + ctx.WorldTimeMs,
+                    At = call.IsAppointment ? call.At : call.At - load.Save.SavedAt + ctx.WorldTimeMs,
+                    IsAppointment = call.IsAppointment,
                 };
                 ctx.Db.Table(moved).Put(row);
                 ctx.Db.Table(ctx.Db.Definition.Scheduled)

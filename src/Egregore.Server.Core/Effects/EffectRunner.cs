@@ -13,13 +13,6 @@ namespace Egregore.Server.Core.Effects;
 /// <remarks>For the world's loop only, unless a member says otherwise. It polls its attempts at each tick.</remarks>
 internal sealed partial class EffectRunner
 {
-    /// <summary>
-    /// The maximum number of failed effects that are kept for an operator to retry. The oldest is dropped first.
-    /// </summary>
-    public const int FailedMax = 1_000;
-
-    private const int FailedRetentionDays = 7;
-
     // The number of attempts for an effect that specifies none.
     private const int AttemptsDefault = 12;
     private const int TimeoutSecondsDefault = 30;
@@ -32,7 +25,6 @@ internal sealed partial class EffectRunner
     private const int TasksRunningMax = 256;
 
     private const int ErrorLengthMax = 500;
-    private const long DayMs = 86_400_000;
 
     private readonly WorldSettings _settings;
     private readonly SessionTable _sessions;
@@ -42,13 +34,10 @@ internal sealed partial class EffectRunner
     private readonly GameLogWriter _gameLog;
     private readonly ILogger _log;
     private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<ScheduledId, Entry> _failed = [];
     private readonly Queue<Entry> _due = [];
     private readonly Queue<Entry> _dueTasks = [];
     private readonly List<Attempt> _attempts = [];
     private Entry? _lastRemoved;
-    private volatile bool _hasPending;
-    private long _failedEndsMs;
 
     public EffectRunner(
         WorldSettings settings,
@@ -71,11 +60,11 @@ internal sealed partial class EffectRunner
         _transactor.Replicator.CallChanged = OnCallChanged;
     }
 
-    /// <summary>Whether an effect runs, or waits for its next attempt. Any thread.</summary>
-    public bool HasPending => _hasPending;
+    /// <summary>Whether an effect runs, or waits for its next attempt.</summary>
+    public bool HasPending => _entries.Count > FailedCount;
 
-    /// <summary>When the oldest failed effect is dropped; null if there is none. Any thread.</summary>
-    public long? FailedEndsMs => Volatile.Read(ref _failedEndsMs) is > 0 and var atMs ? atMs : null;
+    /// <summary>How many effects have failed, and wait for an operator to retry or discard them.</summary>
+    public int FailedCount { get; private set; }
 
     /// <summary>Whether <see cref="Tick"/> has work.</summary>
     public bool IsBusy => _attempts.Count > 0 || _due.Count > 0 || _dueTasks.Count > 0;
@@ -88,19 +77,6 @@ internal sealed partial class EffectRunner
             tasks += attempt.IsTask ? 1 : 0;
         StartDue(_due, _options.RunningMax - (_attempts.Count - tasks), nowMs);
         StartDue(_dueTasks, TasksRunningMax - tasks, nowMs);
-
-        foreach (var (id, entry) in _failed.Count > FailedMax ? Excess() : [])
-        {
-            if (
-                Report(entry, id, new EffectUpdate { Step = (byte)EffectStep.Drop }, nowMs) is
-                { Code: RefusalCode.None }
-            )
-            {
-                LogDropped(_log, entry.Effect.Effect, entry.Effect.Key, FailedMax);
-            }
-        }
-
-        KeyValuePair<ScheduledId, Entry>[] Excess() => [.. _failed.Take(_failed.Count - FailedMax)];
     }
 
     /// <summary>Reports the attempts that have ended, and forgets those whose report is durable.</summary>
@@ -164,7 +140,7 @@ internal sealed partial class EffectRunner
             return;
         if (before is not null && EffectCalls.Read(before) is { } old && _entries.Remove(old.Key, out var removed))
         {
-            _failed.Remove(removed.Id!.Value);
+            FailedCount -= removed.State == EffectState.Failed ? 1 : 0;
             removed.Id = null;
             // Most changes are a deletion and an insertion of the same effect.
             _lastRemoved = removed;
@@ -175,8 +151,7 @@ internal sealed partial class EffectRunner
             var entry = _entries[effect.Key] =
                 _lastRemoved?.Effect.Key == effect.Key ? _lastRemoved : new Entry(effect);
             (entry.Effect, entry.Id) = (effect, new ScheduledId(after.At, after.Id));
-            if (entry.State == EffectState.Failed)
-                _failed[entry.Id.Value] = entry;
+            FailedCount += entry.State == EffectState.Failed ? 1 : 0;
             if (entry.State == EffectState.Running && !entry.IsQueued)
             {
                 entry.IsQueued = true;
@@ -185,8 +160,7 @@ internal sealed partial class EffectRunner
             }
         }
 
-        _hasPending = _entries.Count > _failed.Count;
-        Volatile.Write(ref _failedEndsMs, _failed.Count == 0 ? 0 : _failed.Keys.First().AtMs);
+        _transactor.Context.UncountedCalls = FailedCount;
     }
 
     private Attempt Start(Entry entry, long nowMs)
@@ -262,13 +236,13 @@ internal sealed partial class EffectRunner
         var next =
             step == EffectStep.Fail
                 ? "The game's OnFailure method runs"
-                : $"It is kept for {FailedRetentionDays} days. To try again: egregore call retry_effects{room}";
+                : $"It is kept. To try again: egregore call retry_effects{room}";
         Count("failed");
         LogFailed(_log, effect.Effect, effect.Key, attempt.Context.Attempt, error, next, exception);
         return new EffectUpdate
         {
             Step = (byte)step,
-            Delay = FailedRetentionDays * DayMs,
+            Delay = ScheduledCalls.HeldMs,
             Error = error,
         };
     }
@@ -310,12 +284,6 @@ internal sealed partial class EffectRunner
         string next,
         Exception? exception
     );
-
-    [LoggerMessage(
-        Level = LogLevel.Error,
-        Message = "the failed effect {Effect} ({Key}) is dropped, because only {FailedMax} are kept"
-    )]
-    private static partial void LogDropped(ILogger log, string effect, string key, int failedMax);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Reducer} did not accept the result of its task: {Error}")]
     private static partial void LogTaskDropped(ILogger log, string reducer, string error);

@@ -34,6 +34,8 @@ internal sealed class Admission(
     TimeProvider time
 )
 {
+    private const string BeyondShare = "You have created too many rooms. Join one of them, or wait until some expire.";
+
     /// <summary>Handles a device's hello. A player who is kept out gets no further, since any step may fault.</summary>
     public void OnHello(Connection connection, VerifiedHello hello)
     {
@@ -130,14 +132,16 @@ internal sealed class Admission(
     {
         // The first player must not choose the rules of a match, or of the main world.
         var choosesRules = settings.Kind is WorldKind.PublicRoom or WorldKind.PrivateRoom;
-        var creation = room.Create(choosesRules ? attempt.Hello.Options : default, attempt.Peer, nowMs);
+        var creation = status.IsBeyondShare(attempt.Peer)
+            ? new CallOutcome(RefusalCode.Rejected, BeyondShare, 0)
+            : room.Create(choosesRules ? attempt.Hello.Options : default, attempt.Peer, nowMs);
         if (creation.IsWaiting)
         {
             waiting.Add(attempt, stage);
             return false;
         }
 
-        status.OnCreate(creation.Code);
+        status.OnCreate(attempt.Peer, creation.Code);
         if (creation.Code != RefusalCode.None)
             attempt.Connection.Refuse(creation.Code, creation.Text);
         return creation.Code == RefusalCode.None;

@@ -14,7 +14,6 @@ internal sealed class SessionSweeper(
     Transactor transactor,
     SessionTable sessions,
     RoomState room,
-    RoomStatus status,
     Departures departures,
     Bans bans,
     Kicks kicks,
@@ -77,9 +76,7 @@ internal sealed class SessionSweeper(
         foreach (var state in transactor.Sessions.All.Where(state => !state.HasEnded).ToArray())
             departures.End(state.Peer, RefusalCode.RoomClosed, reason, nowMs);
         _closedBy = 0;
-        if (settings.IsRoom)
-            status.OnClosed();
-        else
+        if (!settings.IsRoom)
             Rooms.Reopen(transactor, nowMs);
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Egregore.Protocol;
 using Egregore.World;
 
@@ -7,19 +8,27 @@ namespace Egregore.Server.Core.Sessions;
 /// The status that a host needs to suspend, wake or delete a room. The world's loop calls the methods, and any
 /// thread may read the properties.
 /// </summary>
-internal sealed class RoomStatus(Transactor transactor, RoomState room, SessionTable sessions, RoomPace? pace)
+internal sealed class RoomStatus(Transactor transactor, RoomState room, RoomPace? pace, RoomSetup? setup)
 {
-    private volatile bool _isClosed;
+    private volatile bool _hasSessions;
+    private volatile bool _awaitsLoad;
     private volatile bool _isBlank;
     private volatile bool _wasRefused;
     private volatile bool _isUnplayed;
     private volatile bool _isPersistent;
-    private volatile bool _isHeldUp;
+    private volatile bool _isBusy;
+    private volatile StrongBox<PeerId>? _creator;
     private long _wakeAtMs = long.MaxValue;
     private long _visitedMs;
 
-    /// <summary>Whether the game has closed this room, and everybody has left it.</summary>
-    public bool IsClosed => _isClosed;
+    /// <summary>Whether its journal has players or spectators, connected or not.</summary>
+    public bool HasSessions => _hasSessions;
+
+    /// <inheritdoc cref="RoomState.AwaitsLoad"/>
+    public bool AwaitsLoad => _awaitsLoad;
+
+    /// <summary>The player who has created this room since it started; otherwise none.</summary>
+    public PeerId Creator => _creator?.Value ?? default;
 
     /// <summary>Whether this is a room without rows of the game, in which no join or call has succeeded.</summary>
     public bool IsBlank => _isBlank;
@@ -33,31 +42,35 @@ internal sealed class RoomStatus(Transactor transactor, RoomState room, SessionT
     /// <summary>Whether the game has marked this room as persistent.</summary>
     public bool IsPersistent => _isPersistent;
 
-    /// <summary>Whether a hook or a scheduled call, such as a match's result, waits for shared rows.</summary>
-    public bool IsHeldUp => _isHeldUp;
+    /// <summary>Whether an effect runs, or a hook or a scheduled call waits for shared rows.</summary>
+    public bool IsBusy => _isBusy;
 
     /// <summary>When the next scheduled call of a room or zone is due, or null.</summary>
     public long? WakeAtMs => Volatile.Read(ref _wakeAtMs) is not long.MaxValue and var atMs ? atMs : null;
 
-    /// <summary>When a player was here last, or has last joined before this world opened; 0: never.</summary>
+    /// <summary>When a player was here last, or the host has called; 0: not since this world opened.</summary>
     public long VisitedMs => Volatile.Read(ref _visitedMs);
 
     public void Start(bool isRoom, long nowMs)
     {
-        _visitedMs = transactor.Db.Table<KeptName, string>().Rows.Select(name => name.Came).DefaultIfEmpty().Max();
         _isUnplayed = _isBlank = isRoom && (transactor.Transaction == 0 || !room.IsCreated) && !HasRows();
         pace?.OnActivity(nowMs);
     }
 
-    public void Publish(long nowMs)
+    public void Publish(bool runsEffects, long nowMs)
     {
         var simulation = transactor.Simulation;
-        _isHeldUp = transactor.Scheduler.IsHeldUp || transactor.Sessions.IsHeldUp;
+        _isBusy = runsEffects || transactor.Scheduler.IsHeldUp || transactor.Sessions.IsHeldUp;
         Volatile.Write(ref _wakeAtMs, simulation.Timers.NextCallMs + simulation.LagMs ?? long.MaxValue);
-        if (sessions.Count > 0)
+        if (transactor.Sessions.Count > 0 || _hasSessions)
             Volatile.Write(ref _visitedMs, nowMs);
+        _hasSessions = transactor.Sessions.Count > 0;
         _isPersistent = room.IsPersistent;
+        _awaitsLoad = room.AwaitsLoad;
     }
+
+    /// <summary>Whether a player would create the room, although it has used up its share of rooms.</summary>
+    public bool IsBeyondShare(PeerId player) => _isBlank && setup is { IsMatch: false } && !setup.MayCreate(player);
 
     /// <summary>Records that a session was opened or resumed.</summary>
     public void OnJoin(long nowMs)
@@ -70,15 +83,22 @@ internal sealed class RoomStatus(Transactor transactor, RoomState room, SessionT
     public void OnPlay(long nowMs)
     {
         pace?.OnActivity(nowMs);
+        Volatile.Write(ref _visitedMs, nowMs);
         _isUnplayed = false;
     }
 
     /// <summary>Records that a joining player has tried to create the room.</summary>
-    public void OnCreate(RefusalCode code)
+    public void OnCreate(PeerId player, RefusalCode code)
     {
         if (code != RefusalCode.None)
+        {
             _wasRefused = code is RefusalCode.Rejected or RefusalCode.BadArguments;
-        else if (room.HandlesCreate)
+            return;
+        }
+
+        if (_isBlank && setup is { IsMatch: false })
+            _creator = new(player);
+        if (room.HandlesCreate)
             _isBlank = false;
     }
 
@@ -88,8 +108,6 @@ internal sealed class RoomStatus(Transactor transactor, RoomState room, SessionT
         if (code == RefusalCode.None || (room.HandlesCreate && room.IsCreated))
             _isBlank = false;
     }
-
-    public void OnClosed() => _isClosed = true;
 
     /// <summary>Leaves out accounts, which are stored before <c>OnCreate</c> runs.</summary>
     private bool HasRows() =>

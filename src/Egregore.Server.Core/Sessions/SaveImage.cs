@@ -68,6 +68,7 @@ internal sealed class SaveImage
                 Number = call.Id,
                 Reducer = call.Reducer,
                 Arguments = call.Arguments,
+                IsAppointment = call.IsAppointment,
             });
         return new RoomOrder
         {

@@ -108,6 +108,8 @@ internal sealed class SharedLink : ISharedTables
 
     public bool WasUsed { get; private set; }
 
+    public int ChangeCount => _isOpen ? _rows.Db.Changes.Count : 0;
+
     /// <summary>Whether the running reducer has missed a row, so that what it does is void.</summary>
     public bool HasMissed => _isOpen && _rows.Cache.HasMissed;
 

@@ -1,3 +1,4 @@
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Shared;
 using Egregore.Server.Rooms;
 using Egregore.Server.Sqlite;

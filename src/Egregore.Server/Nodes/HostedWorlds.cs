@@ -1,4 +1,5 @@
 using Egregore.Protocol;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Sessions;
 using Egregore.Server.Hosting;
 using Egregore.Server.Pages;
@@ -152,9 +153,6 @@ public sealed partial class HostedWorlds
             _main.Stop();
     }
 
-    /// <summary>The names of the rooms and zones that run here.</summary>
-    public IEnumerable<string> Rooms() => _rooms.Worlds().Select(world => world.Name);
-
     /// <summary>This node's part of the public room list.</summary>
     public IReadOnlyList<RoomInfo> Listed() => _rooms.Listed();
 
@@ -167,16 +165,15 @@ public sealed partial class HostedWorlds
     public void OpenSharedTables() => _shared.Data?.Open();
 
     /// <summary>Starts and stops an empty room, so that the code for that is compiled before players come.</summary>
-    /// <returns>The room, which the caller should delete; null if the game has no rooms.</returns>
     /// <exception cref="World.Journal.JournalStoreException">Its journal cannot be opened.</exception>
-    public string? WarmUp()
+    public void WarmUp()
     {
         if (_waker.PlayersMax == 0)
-            return null;
-        // If the node dies first, the room expires as a match does.
-        var room = RoomNames.NewMatchName() + "-warm-up";
-        _waker.Wake(room, reachableSinceMs: 0, new(), _ => { }).Dispose();
-        return room;
+            return;
+        // Nobody has played in it, so it is deleted when it stops, or when another node wakes it.
+        var room = _waker.NewMatchName() + "-warm-up";
+        _rooms.Start(room);
+        _rooms.Stop(room);
     }
 
     private void Release()

@@ -1,4 +1,5 @@
 using Egregore.Protocol;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Sessions;
 using Egregore.Server.Rooms;
 using Egregore.World.Journal;
@@ -22,6 +23,9 @@ public interface INodes
 
     /// <summary>The PostgreSQL database that the nodes share, for modules with tables of their own.</summary>
     System.Data.Common.DbDataSource Database { get; }
+
+    /// <summary>The rooms and zones of all nodes.</summary>
+    IRoomStore Rooms { get; }
 
     /// <summary>Whether a page of that origin came from a node, perhaps from one that has since stopped.</summary>
     bool HasServed(string origin);
@@ -81,32 +85,8 @@ public interface INodes
     /// <summary>Whether a world of that name was ever created.</summary>
     Task<bool> HasJournalAsync(string world, CancellationToken cancel);
 
-    /// <summary>Whether a room runs, or will be started without a player.</summary>
+    /// <summary>Whether a room runs, or did when its node failed.</summary>
     Task<bool> IsAwakeAsync(string room, CancellationToken cancel);
-
-    /// <summary>Creates a room unless one of that name exists. It may evict another room.</summary>
-    /// <returns>False if there are too many rooms, or if the address has reached its quota.</returns>
-    Task<bool> TryMakeRoomAsync(string room, string address, CancellationToken cancel);
-
-    /// <summary>Stores when a room has to wake, unless another node has taken it over.</summary>
-    /// <param name="room">Its name.</param>
-    /// <param name="atMs">A Unix time; 0 while it runs; null for never.</param>
-    /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
-    void SetAlarm(string room, long? atMs);
-
-    /// <summary>
-    /// Stores the retention class of a room that falls asleep, unless another node has taken it over.
-    /// </summary>
-    /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
-    void SetRetention(string room, Retention retention);
-
-    /// <summary>Deletes a room with its rows.</summary>
-    /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
-    void DeleteRoom(string room);
-
-    /// <summary>Deletes the room of a journal that this node has opened, unless it was opened again since.</summary>
-    /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
-    void DeleteOwnJournal(IJournalStore journal);
 
     /// <summary>Opens a world's journal. Nobody else can write to it from now on.</summary>
     /// <exception cref="JournalStoreException">It cannot be opened.</exception>

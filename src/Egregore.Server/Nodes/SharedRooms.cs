@@ -1,4 +1,6 @@
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Rooms;
+using Egregore.World.Journal;
 
 namespace Egregore.Server.Nodes;
 
@@ -33,6 +35,17 @@ internal sealed class SharedRooms(INodes nodes, GameRooms here)
         return await nodes.HasJournalAsync(room, cancel) ? RoomRefusal.None : RoomRefusal.Unknown;
     }
 
-    private async Task<RoomRefusal> CreateInClusterAsync(string room, string address, CancellationToken cancel) =>
-        await nodes.TryMakeRoomAsync(room, address, cancel) ? RoomRefusal.None : RoomRefusal.TooMany;
+    private async Task<RoomRefusal> CreateInClusterAsync(string room, string address, CancellationToken cancel)
+    {
+        if (await nodes.HasJournalAsync(room, cancel))
+            return RoomRefusal.None;
+        try
+        {
+            return await Task.Run(() => here.Create(room, address), cancel);
+        }
+        catch (JournalStoreException e)
+        {
+            throw new EgregoreEnvironmentException(e.Message, e);
+        }
+    }
 }

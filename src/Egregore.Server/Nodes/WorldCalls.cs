@@ -1,4 +1,5 @@
 using Egregore.Server.Core;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Hosting;
 using Egregore.Server.Regions;
 using Egregore.Server.Rooms;
@@ -12,7 +13,6 @@ internal sealed class WorldCalls(
     GameRooms rooms,
     HostedWorlds here,
     NodeDrain drain,
-    TimeProvider time,
     Succession? succession = null,
     SharedRooms? shared = null,
     INodes? nodes = null,
@@ -45,7 +45,7 @@ internal sealed class WorldCalls(
 
         if (!string.IsNullOrEmpty(room))
         {
-            var refusal = await shared!.CheckAsync(world, GameRoom.ServerAddress, CancellationToken.None, creates);
+            var refusal = await shared!.CheckAsync(world, StoredRoom.ServerAddress, CancellationToken.None, creates);
             if (refusal != RoomRefusal.None)
                 throw ErrorOf(refusal);
         }
@@ -63,7 +63,7 @@ internal sealed class WorldCalls(
             return;
         }
 
-        var refusal = await shared!.CheckAsync(room, GameRoom.ServerAddress, CancellationToken.None, creates: false);
+        var refusal = await shared!.CheckAsync(room, StoredRoom.ServerAddress, CancellationToken.None, creates: false);
         if (refusal != RoomRefusal.None)
             throw ErrorOf(refusal);
         await nodes.FindAsync(room, CancellationToken.None);
@@ -74,19 +74,17 @@ internal sealed class WorldCalls(
     {
         if (string.IsNullOrEmpty(name))
             return main.World ?? throw new InvalidOperationException("The main world does not run on this node now.");
-        var refusal = rooms.Find(RoomNames.Normalize(name), GameRoom.ServerAddress, out var room, creates: writes);
-        var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        if (room?.Enter(nowMs) is not null)
+        var room = RoomNames.Normalize(name);
+        RoomVisit? visit = null;
+        var refusal = rooms.Find(room, StoredRoom.ServerAddress, creates: writes);
+        if (refusal == RoomRefusal.None)
+            refusal = rooms.Enter(room, out visit);
+        using (visit)
         {
-            var world = room.World;
-            room.Leave(nowMs);
-            if (writes)
-                room.MarkUsed();
-            if (world is not null)
-                return writes || !world.Status.IsBlank ? world : throw ErrorOf(RoomRefusal.Unknown);
+            if (visit is null)
+                throw ErrorOf(refusal);
+            return writes || !visit.World.Status.IsBlank ? visit.World : throw ErrorOf(RoomRefusal.Unknown);
         }
-
-        throw ErrorOf(refusal == RoomRefusal.None ? RoomRefusal.Unavailable : refusal);
     }
 
     /// <summary>During a takeover: the private port of a world's process; null if it belongs to this one.</summary>

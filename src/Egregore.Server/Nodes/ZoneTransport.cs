@@ -1,3 +1,4 @@
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Zones;
 using Egregore.Server.Rooms;
 using Egregore.World.Zones;
@@ -20,7 +21,7 @@ internal sealed class ZoneTransport(IServiceProvider services, INodes? nodes = n
         try
         {
             exists = nodes is null
-                ? services.GetRequiredService<GameRooms>().Find(world, "", out _, creates: false) == RoomRefusal.None
+                ? services.GetRequiredService<GameRooms>().Find(world, "", creates: false) == RoomRefusal.None
                 : await nodes.HasJournalAsync(world, CancellationToken.None);
         }
         finally

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Sqlite;
 using static Egregore.Server.Operations.ConsoleDatabase;

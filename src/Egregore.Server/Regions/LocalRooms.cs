@@ -1,3 +1,4 @@
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
 
@@ -11,6 +12,6 @@ internal sealed class LocalRooms(GameRooms rooms, INodes? nodes = null)
     /// <summary>Whether it runs or is stored.</summary>
     public async Task<bool> ExistsAsync(string name) =>
         nodes is null
-            ? rooms.Find(name, address: "", out _, creates: false) is RoomRefusal.None or RoomRefusal.Elsewhere
+            ? rooms.Find(name, address: "", creates: false) is RoomRefusal.None or RoomRefusal.Elsewhere
             : await nodes.HasJournalAsync(name, CancellationToken.None);
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Rooms;
 
 namespace Egregore.Server.Regions;

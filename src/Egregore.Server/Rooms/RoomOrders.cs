@@ -1,4 +1,5 @@
 using Egregore.Protocol;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Matchmaking;
 using Egregore.Server.Core.Sessions;
 using Egregore.Server.Nodes;
@@ -10,6 +11,7 @@ namespace Egregore.Server.Rooms;
 /// <summary>Creates rooms and sends them commands, on this server or on any node. Thread-safe.</summary>
 internal sealed partial class RoomOrders(
     GameRooms rooms,
+    RoomWaker waker,
     HostedWorlds worlds,
     TimeProvider time,
     ILogger<RoomOrders> log,
@@ -27,11 +29,11 @@ internal sealed partial class RoomOrders(
     private readonly SemaphoreSlim _placements = new(PlacementsAtOnceMax);
 
     /// <summary>A code for a new room of this region.</summary>
-    public string NewName(bool isPrivate) => RoomNames.NewName(isPrivate, regions?.Here);
+    public string NewName(bool isPrivate) => waker.NewName(isPrivate, regions?.Here);
 
     /// <summary>Creates a room whose name the server has generated.</summary>
     public async Task<RoomRefusal> CreateAsync(string name, string address, CancellationToken cancel) =>
-        shared is null ? rooms.Create(name, address, out _) : await shared.CreateAsync(name, address, cancel);
+        shared is null ? rooms.Create(name, address) : await shared.CreateAsync(name, address, cancel);
 
     /// <summary>Starts a room that exists, and sends it a command. A delivery failure becomes a refusal.</summary>
     public async Task<RoomAnswer> SendAsync(string room, RoomOrder order)
@@ -102,7 +104,7 @@ internal sealed partial class RoomOrders(
 
     private async Task PlaceAsync(string? room, string[] addresses, RoomOrder order, Action<string, RoomAnswer> done)
     {
-        var name = room ?? RoomNames.NewMatchName(regions?.Here);
+        var name = room ?? waker.NewMatchName(regions?.Here);
         RoomAnswer answer;
         await _placements.WaitAsync();
         try

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Egregore.Protocol;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Sessions;
 using Egregore.Server.Nodes;
 using Egregore.World;
@@ -13,6 +14,7 @@ namespace Egregore.Server.Rooms;
 internal sealed partial class RoomSaves(
     GameRooms rooms,
     RoomWaker waker,
+    IRoomStore store,
     RoomOrders orders,
     SaveFormat format,
     ServerOptions options,
@@ -32,7 +34,7 @@ internal sealed partial class RoomSaves(
             && !RoomNames.IsZone(room)
             && (
                 nodes is null
-                    ? rooms.Find(room, "", out _, creates: false) == RoomRefusal.None || rooms.RunsOnPredecessor(room)
+                    ? rooms.Find(room, "", creates: false) == RoomRefusal.None || rooms.RunsOnPredecessor(room)
                     : await nodes.HasJournalAsync(room, cancel)
             );
         if (!exists)
@@ -83,7 +85,7 @@ internal sealed partial class RoomSaves(
         RoomOrder order;
         try
         {
-            using var journal = waker.OpenJournal(room);
+            using var journal = store.OpenJournal(room);
             order = image.WriteTo(journal, loader, time.GetUtcNow().ToUnixTimeMilliseconds());
         }
         catch (Exception e) when (e is JournalStoreException or DbException)
@@ -97,8 +99,6 @@ internal sealed partial class RoomSaves(
             throw new ReducerRejectedException(answer.Text);
         if (answer.Code != (int)RefusalCode.None)
             throw new InvalidOperationException($"The save cannot be loaded: {answer.Text}.");
-        if (rooms.Find(room, address, out var loaded) == RoomRefusal.None)
-            loaded!.MarkUsed();
         return room;
     }
 

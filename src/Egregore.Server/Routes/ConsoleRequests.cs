@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Egregore.Server.Access;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Nodes;
 using Egregore.Server.Operations;
 using Egregore.Server.Rooms;

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Egregore.Protocol;
 using Egregore.Server.Access;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Nodes;
 using Egregore.Server.Operations;
 using Egregore.Server.Rooms;
@@ -66,7 +67,7 @@ internal static class ConsoleRoomApi
         actions
             .MapPost("/rooms/{room}/close", CloseAsync)
             .WithCost(RoomLookup.WakeCost)
-            .WithSummary("Disconnects a room's players, and deletes it with its rows");
+            .WithSummary("Disconnects a room's players, runs OnRoomEnd, and deletes it with its rows");
     }
 
     private static async Task<T> AskAsync<T>(NodeRequests nodes, NodeRequest request)
@@ -129,8 +130,8 @@ internal static class ConsoleRoomApi
     {
         var reason = TextOf(body.Reason, "reason");
         context.Audit(reason);
-        var outcome = await calls.CallAsync(Egregore.Rooms.CloseCall(reason), RoomOf(room), creates: false);
-        return outcome.Code is RefusalCode.None or RefusalCode.RoomClosed
+        var outcome = await calls.CallAsync(RoomEnds.ByOperator(reason), RoomOf(room), creates: false);
+        return outcome.Code == RefusalCode.None
             ? TypedResults.NoContent()
             : throw new InvalidOperationException($"The room is not closed: {outcome.Text}");
     }

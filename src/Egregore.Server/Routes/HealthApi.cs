@@ -26,7 +26,7 @@ internal static class HealthApi
     private static IResult Ready(
         MainWorld main,
         WorldWatchdog watchdog,
-        RoomRetention rooms,
+        GameRooms rooms,
         NodeDrain drain,
         TimeProvider time,
         [FromServices] RegionUpkeep? region

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Rooms;
 using Microsoft.AspNetCore.Http.HttpResults;
 

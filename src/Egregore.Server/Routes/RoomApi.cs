@@ -2,6 +2,7 @@ using Egregore.Protocol;
 using Egregore.Server.Api;
 using Egregore.Server.Core;
 using Egregore.Server.Core.Identity;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Routing;
 using Egregore.Server.Identity;
 using Egregore.Server.Nodes;
@@ -92,7 +93,6 @@ internal static class RoomApi
         var name = request.Instance is { Length: > 0 } instance
             ? InstanceRooms.OpenNameOf(instance)
             : RoomNames.Normalize(request.Room ?? "");
-        GameRoom? room = null;
         RoomRefusal refusal;
         if (!request.Private && !request.Create)
         {
@@ -108,7 +108,7 @@ internal static class RoomApi
             if (refusal == RoomRefusal.None && player is { } asker)
             {
                 var isAdmitted = shared is null
-                    ? room?.Seats?.Admits(asker, address, rooms.PlayersMax) != false
+                    ? rooms.SeatsOf(name)?.Admits(asker, address, rooms.PlayersMax) != false
                     : await shared.AdmitsAsync(name, asker, cancel);
                 refusal = isAdmitted ? RoomRefusal.None : RoomRefusal.Full;
             }
@@ -120,7 +120,7 @@ internal static class RoomApi
         }
 
         return refusal == RoomRefusal.None
-            ? TypedResults.Ok(new RoomInfo(name, room?.Players ?? 0, rooms.PlayersMax))
+            ? TypedResults.Ok(new RoomInfo(name, rooms.SeatsOf(name)?.Players.Length ?? 0, rooms.PlayersMax))
             : Problems.Of(refusal);
 
         Task<RoomRefusal> FindRoomAsync(string wanted) => lookup.FindAsync(wanted, address, async () =>
@@ -128,7 +128,7 @@ internal static class RoomApi
                 if (rooms.RunsOnPredecessor(wanted))
                     return RoomRefusal.None;
                 return shared is null
-                    ? rooms.Find(wanted, address, out room, creates: !request.Spectate)
+                    ? rooms.Find(wanted, address, creates: !request.Spectate)
                     : await shared.CheckAsync(wanted, address, cancel, creates: !request.Spectate);
             });
     }
@@ -138,67 +138,50 @@ internal static class RoomApi
         HttpContext context,
         GameRooms rooms,
         RoomLookup lookup,
-        NodeDrain drain,
         SocketEndpoint sockets,
-        AuthorityServices services,
-        TimeProvider time
+        AuthorityServices services
     )
     {
         var name = RoomNames.Normalize(room);
         var address = RateLimits.AddressOf(context);
-        GameRoom? found = null;
-        var refusal = await lookup.FindAsync(name, address, () =>
-            Task.FromResult(rooms.Find(name, address, out found))
-        );
-        if (found is { IsUnavailable: false } && !SocketEndpoint.IsHandshake(context.Request))
+        var refusal = await lookup.FindAsync(name, address, () => Task.FromResult(rooms.Find(name, address)));
+        if (refusal != RoomRefusal.None)
+        {
+            await Problems.Of(refusal).ExecuteAsync(context);
+            return;
+        }
+
+        if (!SocketEndpoint.IsHandshake(context.Request) && !rooms.IsTroubled(name))
         {
             // Only a WebSocket handshake wakes a room. Any other request is asking why a handshake failed.
             await sockets.ExplainAsync(context, services.Slots);
             return;
         }
 
-        if (found is { IsAwake: false } && !await lookup.TryPayForWakeAsync(address, context.RequestAborted))
+        if (!rooms.IsAwake(name) && !await lookup.TryPayForWakeAsync(address, context.RequestAborted))
         {
             await RateLimits.RefuseAsync(context);
             return;
         }
 
-        var router = found is null ? null : await EnterInTurnAsync(found, address, time);
-        if (router is null)
+        (refusal, var visit) = await EnterInTurnAsync(rooms, name, address);
+        using (visit)
         {
-            if (refusal == RoomRefusal.None)
-                refusal = WhyNotEntered(found!, rooms, drain);
-            await Problems.Of(refusal).ExecuteAsync(context);
-            return;
-        }
-
-        try
-        {
-            await sockets.HandleAsync(context, router);
-        }
-        finally
-        {
-            found!.Leave(time.GetUtcNow().ToUnixTimeMilliseconds());
+            if (visit is null)
+                await Problems.Of(refusal).ExecuteAsync(context);
+            else
+                await sockets.HandleAsync(context, visit.World.Router);
         }
     }
 
-    private static RoomRefusal WhyNotEntered(GameRoom room, GameRooms rooms, NodeDrain drain)
+    private static async Task<(RoomRefusal, RoomVisit?)> EnterInTurnAsync(GameRooms rooms, string name, string address)
     {
-        if (room.IsUnavailable)
-            return RoomRefusal.Unavailable;
-        var isRestarting = room.IsAwake;
-        var mayRunElsewhere = !rooms.IsAlone || drain.IsDraining;
-        return isRestarting || mayRunElsewhere ? RoomRefusal.Elsewhere : RoomRefusal.Unknown;
-    }
-
-    private static async Task<MessageRouter?> EnterInTurnAsync(GameRoom room, string address, TimeProvider time)
-    {
-        var turn = room.IsAwake ? null : Wakes[(uint)AddressPrefix.SiteOf(address).GetHashCode() % Wakes.Length];
+        var turn = rooms.IsAwake(name) ? null : Wakes[(uint)AddressPrefix.SiteOf(address).GetHashCode() % Wakes.Length];
         if (turn is not null)
             await turn.WaitAsync();
         try
         {
-            return room.Enter(time.GetUtcNow().ToUnixTimeMilliseconds());
+            return (rooms.Enter(name, out var visit), visit);
         }
         finally
         {

@@ -1,5 +1,6 @@
 using Egregore.Protocol;
 using Egregore.Server.Api;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Regions;
 using Egregore.Server.Rooms;

@@ -1,6 +1,7 @@
 using Egregore.Protocol;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Sessions;
 using Egregore.Server.Hosting;
 using Egregore.Server.Identity;

@@ -1,4 +1,5 @@
 using Egregore.Server.Api;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
 using Egregore.Server.Security;
@@ -65,7 +66,7 @@ internal sealed class WhereApi(
         var predecessor = succession.Running(name);
         // The answer tells whether a code is right.
         var refusal = await lookup.FindAsync(name, address, () =>
-            Task.FromResult(predecessor is null ? rooms.Find(name, "", out _, creates: false) : RoomRefusal.None)
+            Task.FromResult(predecessor is null ? rooms.Find(name, "", creates: false) : RoomRefusal.None)
         );
         if (refusal == RoomRefusal.RateLimited)
             return Problems.Of(refusal);

@@ -60,6 +60,23 @@ public sealed partial class ReducerContext
     [EditorBrowsable(EditorBrowsableState.Never)]
     public void AllowInLoadedRoom<TRow>() => Db.Shared?.AllowInCopy(typeof(TRow));
 
+    /// <summary>Like <see cref="Run"/>; false if the reducer has rejected the call before it changed a row.</summary>
+    internal bool TryRun(ReducerCall call)
+    {
+        var changes = CountChanges();
+        try
+        {
+            Run(call);
+            return true;
+        }
+        catch (ReducerRejectedException) when (CountChanges() == changes)
+        {
+            return false;
+        }
+
+        int CountChanges() => Db.Changes.Count + (Db.Shared?.ChangeCount ?? 0);
+    }
+
     /// <summary>Runs another reducer within this transaction, and returns its encoded result.</summary>
     internal byte[]? Run(ReducerCall call)
     {

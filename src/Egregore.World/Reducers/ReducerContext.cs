@@ -15,9 +15,6 @@ namespace Egregore;
 /// </remarks>
 public sealed partial class ReducerContext
 {
-    /// <summary>In a room that has started from a save: the new times of its scheduled calls, by number.</summary>
-    internal const string MovedCallsName = "$moved_calls";
-
     [ThreadStatic]
     private static ReducerContext? _s_current;
 
@@ -28,8 +25,6 @@ public sealed partial class ReducerContext
 
     // The player whose input the reducer has read last, or else the sender.
     private PeerId _actor;
-    private int _scheduled;
-    private int _scheduledMax;
 
     internal ReducerContext(Database db)
     {
@@ -135,61 +130,6 @@ public sealed partial class ReducerContext
     [DoesNotReturn]
     [SuppressMessage("Performance", "CA1822", Justification = "An instance method reads better at the call site.")]
     public Exception Reject(string reason) => throw new ReducerRejectedException(reason);
-
-    /// <summary>
-    /// Schedules a reducer call for a world time, in milliseconds. It runs in its own transaction, at once if the time
-    /// has passed. Scheduled calls are stored in the journal. Does nothing in a prediction.
-    /// </summary>
-    /// <param name="call">As in <c>Calls.Respawn(id)</c>.</param>
-    /// <param name="atMs">When it is due.</param>
-    /// <param name="home">
-    /// Matters only in a game with zones. Default: the call's first <see cref="PeerId"/> argument, or else the zone.
-    /// </param>
-    /// <returns>The call's id, for <see cref="Cancel"/>.</returns>
-    /// <exception cref="ReducerRejectedException">
-    /// The limit of scheduled calls is reached, or the call's home is a player of another zone.
-    /// </exception>
-    /// <example><code>ctx.Schedule(Calls.Respawn(id), ctx.WorldTimeMs + 5_000);</code></example>
-    public ScheduledId Schedule(ReducerCall call, long atMs, CallHome? home = null)
-    {
-        RequireReducer("ctx.Schedule");
-        if (IsPrediction)
-        {
-            return default;
-        }
-        var calls = Db.Table(Db.Definition.Scheduled);
-        if (_scheduled >= 0xFFFF || calls.Count >= _scheduledMax)
-        {
-            throw new ReducerRejectedException(
-                _scheduled < 0xFFFF
-                    ? $"more than {_scheduledMax} scheduled calls in the world"
-                    : "too many scheduled calls at once"
-            );
-        }
-        var partitionBits = Db.Partition?.CallNumberBits() ?? 0;
-        var id = new ScheduledId(atMs, partitionBits ^ ((Transaction << 16) | (uint)_scheduled++));
-        calls.Insert(
-            new ScheduledCall
-            {
-                Id = id.Number,
-                At = atMs,
-                Reducer = call.Reducer,
-                Arguments = call.Arguments,
-            }
-        );
-        Db.SetHome(id, home?.Player ?? call.Player);
-        return id;
-    }
-
-    /// <summary>Cancels a scheduled call. Returns false if it is not scheduled, or in a prediction.</summary>
-    public bool Cancel(ScheduledId id)
-    {
-        if ((Db.Find(MovedCallsName) as Table<ScheduledCall, ulong>)?.Find(id.Number) is { } moved)
-        {
-            id = id with { AtMs = moved.At };
-        }
-        return !IsPrediction && Db.Unschedule(id);
-    }
 
     /// <summary>
     /// Reports a hit by the sender to the server's aimbot detector. Many hits within 150 ms flag the player for the
@@ -299,7 +239,6 @@ public sealed partial class ReducerContext
         IsPrediction = prediction;
         _seed = seed;
         _seeded = _isPredictableSeeded = false;
-        _scheduled = 0;
-        _scheduledMax = scheduledMax;
+        BeginTimers(scheduledMax);
     }
 }

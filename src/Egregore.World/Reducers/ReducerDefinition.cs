@@ -26,6 +26,7 @@ public abstract class ReducerDefinition
     /// <summary>Its name in messages to the game's developer.</summary>
     internal string Title =>
         Name == EngineNames.Tick ? "OnTick"
+        : Name == EngineNames.RoomEnd ? "OnRoomEnd"
         : Name.IndexOf('#') is > 0 and var end ? Name[1..end]
         : Name;
 

@@ -313,7 +313,10 @@ public sealed class Simulation : ISimulationState
         Context.IsSimulated = IsReplica || Recorder?.IsInStep == true || call.Reducer?.IsPredicted == true;
         Db.UsedSecret = null;
         if (call.Scheduled is { } scheduled)
+        {
+            Context.Continue(Db.Table(Db.Definition.Scheduled).Find(scheduled));
             Db.Unschedule(scheduled);
+        }
         return call.Reducer?.Run(Context, call.Arguments);
     }
 

@@ -55,7 +55,7 @@ internal sealed class Timers(Simulation simulation, int loopCatchUpMsMax)
     private ScheduledCall? FirstCall()
     {
         var calls = simulation.Db.Table(simulation.Db.Definition.Scheduled).Rows.GetEnumerator();
-        return calls.MoveNext() ? calls.Current : null;
+        return calls.MoveNext() && calls.Current.At < ScheduledCalls.NeverMs ? calls.Current : null;
     }
 
     private int FirstLoop()

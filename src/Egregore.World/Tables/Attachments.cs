@@ -55,6 +55,9 @@ internal interface ISharedDatabase
     /// <summary>The shared rows. They stay locked, in an open transaction, until the reducer has ended.</summary>
     Database Open(TableDefinition table);
 
+    /// <summary>How many shared rows the running reducer has changed.</summary>
+    int ChangeCount { get; }
+
     /// <summary>For a reducer: the name under which a player has last joined any world; null if unknown.</summary>
     string? NameOf(PeerId player);
 

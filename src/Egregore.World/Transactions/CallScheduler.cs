@@ -51,6 +51,9 @@ public sealed class CallScheduler : ITransactionRunner
     /// <summary>Returns whether loops run now. If it is null, they always run.</summary>
     internal Func<bool>? RunsLoops { get; set; }
 
+    /// <summary>Whether everybody has left a closed room. Its bots and bodies then set off no rules.</summary>
+    internal bool IsPlayOver { get; set; }
+
     /// <summary>Whether loops and <c>OnTick</c> are skipped, as in the catch-up ticks of a slowed room.</summary>
     internal bool SkipsLoops { get; set; }
 
@@ -79,6 +82,8 @@ public sealed class CallScheduler : ITransactionRunner
     /// <summary>Runs a hook now or later, but always after the earlier hooks of its player.</summary>
     public void RunHook(ReducerCall call, PeerId player, long nowMs)
     {
+        if (IsPlayOver)
+            return;
         CallOutcome? outcome = HasPostponed(player) ? null : Run(call, player, nowMs);
         if (outcome is null or { Code: RefusalCode.StorageUnavailable })
             TryPostpone(call, player);
@@ -100,7 +105,14 @@ public sealed class CallScheduler : ITransactionRunner
         Array.ForEach(later, _postponed.Enqueue);
     }
 
-    /// <summary>Reports the calls that are still postponed when the world stops.</summary>
+    /// <summary>For a world that stops: stores the postponed calls as scheduled calls, which are due at once.</summary>
+    internal void StorePostponed()
+    {
+        while (_postponed.TryPeek(out var first) && TryStore(first.Call, first.Sender))
+            DequeuePostponed();
+    }
+
+    /// <summary>Reports the calls that are still postponed when the world has stopped.</summary>
     internal void AbandonPostponed()
     {
         while (_postponed.TryDequeue(out var lost))
@@ -109,7 +121,11 @@ public sealed class CallScheduler : ITransactionRunner
 
     void ITransactionRunner.RunHook(ReducerCall call, PeerId player) => RunHook(call, player, _transactor.HostTimeMs);
 
-    void ITransactionRunner.RunBotCall(ReducerCall call, PeerId seat) => _transactor.Calls.RunAsBot(call, seat);
+    void ITransactionRunner.RunBotCall(ReducerCall call, PeerId seat)
+    {
+        if (!IsPlayOver)
+            _transactor.Calls.RunAsBot(call, seat);
+    }
 
     void ITransactionRunner.CommitSteps(List<RowChange> changes)
     {
@@ -141,7 +157,12 @@ public sealed class CallScheduler : ITransactionRunner
         else if (reducer?.ReadArguments(call.Arguments.Span) is { } arguments)
         {
             var outcome = _transactor.Execute(
-                new(RecordKind.Scheduled, reducer, arguments) { Scheduled = id, ArgumentBytes = call.Arguments.Span }
+                new(RecordKind.Scheduled, reducer, arguments)
+                {
+                    Scheduled = id,
+                    Sender = new PeerId(call.SenderHigh, call.SenderLow),
+                    ArgumentBytes = call.Arguments.Span,
+                }
             );
             // Its shared rows are unavailable. It stays first in the queue, and the next tick tries again.
             _isCallHeldUp = outcome.Code == RefusalCode.StorageUnavailable;
@@ -198,6 +219,8 @@ public sealed class CallScheduler : ITransactionRunner
     /// <summary>A run that cannot happen now is dropped. If the rows still touch, the next tick finds them.</summary>
     void ISeatRuleRunner.RunSeatRule(in SeatCall call)
     {
+        if (IsPlayOver)
+            return;
         var nowMs = _transactor.WorldTimeMs;
         var avatar = _transactor.Simulation.Avatars.Get(call.Seat);
         if (avatar is not { IsPresent: true } || _transactor.Journal.IsBehind || avatar.Throttle.IsClosed(nowMs))
@@ -265,7 +288,8 @@ public sealed class CallScheduler : ITransactionRunner
     {
         if (_postponed.Count >= PostponedMax)
         {
-            _output.CallLost(call.Reducer, sender, $"{PostponedMax} calls are already waiting");
+            if (!TryStore(call, sender))
+                _output.CallLost(call.Reducer, sender, $"{PostponedMax} calls are already waiting");
             return false;
         }
         _postponed.Enqueue((call, sender));
@@ -280,13 +304,30 @@ public sealed class CallScheduler : ITransactionRunner
             var outcome = Run(first.Call, first.Sender, _transactor.HostTimeMs);
             if (outcome.Code == RefusalCode.StorageUnavailable)
                 return;
-            _postponed.Dequeue();
-            if (--_postponedBySender[first.Sender] == 0)
-                _postponedBySender.Remove(first.Sender);
-            SetPostponed(first.Call, false);
+            DequeuePostponed();
             if (outcome.Code == RefusalCode.Rejected)
                 _output.ReducerRejected(first.Call.Reducer, outcome.Text);
         }
+    }
+
+    private void DequeuePostponed()
+    {
+        var (call, sender) = _postponed.Dequeue();
+        if (--_postponedBySender[sender] == 0)
+            _postponedBySender.Remove(sender);
+        SetPostponed(call, false);
+    }
+
+    private bool TryStore(ReducerCall call, PeerId sender)
+    {
+        var row = ScheduledCalls.RowOf(call, _transactor.WorldTimeMs) with
+        {
+            SenderHigh = sender.High,
+            SenderLow = sender.Low,
+        };
+        // It moves with its player, if that is still in this zone.
+        var home = _transactor.Sessions.Find(sender) is null ? default : sender;
+        return _transactor.Write(() => _transactor.Context.AddCall(row, home)).Code == RefusalCode.None;
     }
 
     private sealed class Loop(ReducerDefinition reducer)

@@ -5,6 +5,7 @@ using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
 using Egregore.Protocol;
 using Egregore.Server;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Sessions;
 using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
@@ -24,7 +25,6 @@ internal sealed class ClusterNodes(
     NodeRoster roster,
     NpgsqlDataSource data,
     GroupCommitter committer,
-    NewRooms rooms,
     ClusterLogins logins,
     ServerOptions server,
     ClusterOptions options
@@ -49,6 +49,9 @@ internal sealed class ClusterNodes(
     public string Here => options.NodeUrl;
 
     public System.Data.Common.DbDataSource Database => data;
+
+    public IRoomStore Rooms =>
+        field ??= new PgRoomStore(data, options, server, () => [.. All.Select(node => node.OriginalString)], OpenJournal);
 
     // A silo's name is its node's address.
     public IReadOnlyList<Uri> All =>
@@ -86,32 +89,6 @@ internal sealed class ClusterNodes(
         }
     }
 
-    public void SetAlarm(string room, long? atMs) =>
-        data.Execute(
-            "UPDATE world SET alarm = @atMs WHERE name = @room AND node = @Here",
-            new
-            {
-                room,
-                Here,
-                atMs,
-            }
-        );
-
-    public void SetRetention(string room, Retention retention) =>
-        data.Execute(
-            "UPDATE world SET retention = @value, visited = now() WHERE name = @room AND node = @Here",
-            new
-            {
-                room,
-                Here,
-                value = (short)retention,
-            }
-        );
-
-    public void DeleteRoom(string room) => OldRooms.Delete(data, room);
-
-    public void DeleteOwnJournal(IJournalStore journal) => OldRooms.DeleteIfOwned(data, (PgJournalStore)journal);
-
     public async Task<NodesReport> LookAsync(CancellationToken cancel)
     {
         var players = await RetryAsync(() => Lobby.WorldsAsync(), cancel);
@@ -145,23 +122,15 @@ internal sealed class ClusterNodes(
     public Task<bool> AdmitsAsync(string room, PeerId player, int playersMax, CancellationToken cancel) =>
         RetryAsync(() => Lobby.AdmitsAsync(room, player.High, player.Low, playersMax), cancel);
 
-    public Task<bool> HasJournalAsync(string world, CancellationToken cancel) => rooms.ExistsAsync(world, cancel);
+    public async Task<bool> HasJournalAsync(string world, CancellationToken cancel) =>
+        await data.QueryAsync<int>("SELECT 1 FROM world WHERE name = @world", new { world }, cancel) is not [];
 
     // The database lists a room only after it has started. A request that joins a pending lookup starts no room.
-    public async Task<bool> IsAwakeAsync(string room, CancellationToken cancel) =>
-        await rooms.IsAwakeAsync(room, cancel) || _searches.ContainsKey(room);
-
-    public Task<bool> TryMakeRoomAsync(string room, string address, CancellationToken cancel) =>
-        RetryAsync(
-            () =>
-                rooms.TryCreateAsync(
-                    room,
-                    address,
-                    server.RoomsMax * Math.Max(1, All.Count),
-                    server.RoomsPerAddressMax
-                ),
-            cancel
-        );
+    public async Task<bool> IsAwakeAsync(string room, CancellationToken cancel)
+    {
+        const string Sql = "SELECT 1 FROM world WHERE name = @room AND idle_since = 0";
+        return await data.QueryAsync<int>(Sql, new { room }, cancel) is not [] || _searches.ContainsKey(room);
+    }
 
     public string? FindBuild(string build) => roster.Active.FirstOrDefault(node => node.Build == build)?.Address;
 

@@ -25,7 +25,6 @@ internal sealed partial class WarmUp(
     ClusterLogins logins,
     NodeRoster roster,
     HostedWorlds worlds,
-    NpgsqlDataSource data,
     IServer web,
     ServerOptions options,
     ILogger<WarmUp> log
@@ -49,8 +48,7 @@ internal sealed partial class WarmUp(
         worlds.OpenSharedTables();
         try
         {
-            if (worlds.WarmUp() is { } room)
-                OldRooms.Delete(data, room);
+            worlds.WarmUp();
         }
         catch (Exception e) when (e is JournalStoreException or NpgsqlException)
         {

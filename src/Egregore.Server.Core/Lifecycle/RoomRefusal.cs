@@ -1,4 +1,4 @@
-namespace Egregore.Server.Rooms;
+namespace Egregore.Server.Core.Lifecycle;
 
 /// <summary>Why a request for a room was refused.</summary>
 internal enum RoomRefusal : byte
@@ -17,7 +17,7 @@ internal enum RoomRefusal : byte
     /// <summary>It has no free seat.</summary>
     Full,
 
-    /// <summary>The server has reached its room limit.</summary>
+    /// <summary>The server has reached its limit of rooms, or the address its rate of new ones.</summary>
     TooMany,
 
     /// <summary>Another node runs it, or none does.</summary>
@@ -49,7 +49,7 @@ internal static class RoomRefusals
             RoomRefusal.RateLimited => "too many wrong room codes from this address; try again in a minute",
             RoomRefusal.Unavailable => "the room cannot be opened; the server's log says why",
             RoomRefusal.Elsewhere => "this world is restarting, or runs on another node; see /where",
-            _ => "the server has reached its limit of rooms (RoomsMax), or of rooms from this address "
-                + "(RoomsPerAddressMax), and no idle room can be evicted",
+            _ => "the server has reached its limit of rooms (RoomsMax), or this address has created too many "
+                + "of late (RoomsPerAddressMax)",
         };
 }

@@ -1,14 +1,12 @@
-using System.Security.Cryptography;
-using Egregore.Server.Core;
 using Egregore.World.Zones;
 
-namespace Egregore.Server.Rooms;
+namespace Egregore.Server.Core.Lifecycle;
 
 /// <summary>The rules for the names and codes of rooms.</summary>
 /// <remarks>
 /// A room's name determines its kind: <c>p-…</c> is private (reachable only by its code), <c>m-…</c> is a match
-/// (deleted once it is empty), and any other room is public and stored. The server generates the names <c>r-CODE</c>.
-/// The room of a platform's instance is private too; see <see cref="Core.Identity.InstanceRooms"/>.
+/// (which ends once it is empty), and any other room is public and stored. The server generates the names <c>r-CODE</c>.
+/// The room of a platform's instance is private too; see <see cref="Identity.InstanceRooms"/>.
 /// </remarks>
 internal static class RoomNames
 {
@@ -38,11 +36,12 @@ internal static class RoomNames
     /// <summary>A code that nobody can guess.</summary>
     /// <param name="isPrivate">Whether the room is private.</param>
     /// <param name="region">The region that it is in; null for a game without regions.</param>
-    public static string NewName(bool isPrivate, string? region) =>
-        Code(isPrivate ? PrivatePrefix : PublicPrefix, region);
+    /// <param name="random">The server's source of randomness.</param>
+    public static string NewName(bool isPrivate, string? region, RandomSource random) =>
+        Code(isPrivate ? PrivatePrefix : PublicPrefix, region, random);
 
     /// <summary>An unguessable name for a match.</summary>
-    public static string NewMatchName(string? region = null) => Code(MatchPrefix, region);
+    public static string NewMatchName(string? region, RandomSource random) => Code(MatchPrefix, region, random);
 
     /// <summary>The region of a code, with or without its prefix. Empty if it has none; null for a name.</summary>
     public static string? RegionOfCode(string name)
@@ -79,9 +78,9 @@ internal static class RoomNames
         && text[..CodeLength].All(CodeLetters.Contains)
         && text[CodeLength..] is "" or ['-', >= 'a' and <= 'z', ..];
 
-    private static string Code(string prefix, string? region) =>
+    private static string Code(string prefix, string? region, RandomSource random) =>
         prefix
-        + RandomNumberGenerator.GetString(CodeDigits, 1)
-        + RandomNumberGenerator.GetString(CodeLetters, CodeLength - 1)
+        + CodeDigits[random.Next(CodeDigits.Length)]
+        + string.Concat(Enumerable.Range(1, CodeLength - 1).Select(_ => CodeLetters[random.Next(CodeLetters.Length)]))
         + (region is null ? "" : $"-{region}");
 }

@@ -1,0 +1,27 @@
+using Egregore.Server.Core.Lifecycle;
+
+namespace Egregore.Testing;
+
+// How far the clock can jump.
+internal sealed partial class VirtualServer
+{
+    /// <summary>A faster loop would keep the clock from ever jumping.</summary>
+    private const int AwaitedLoopMsMin = 60_000;
+
+    /// <summary>An empty room that is awake is looked at this often, so that it falls asleep in time.</summary>
+    private const int AwakeStepMs = 10_000;
+
+    /// <summary>When something has to happen next, apart from ticks and fast loops; null if nothing does.</summary>
+    public long? NextDueMs()
+    {
+        var nowMs = _test.NowMs;
+        var held = Life.Rooms.Where(room => room.IsHeld).ToArray();
+        if (_main is { World: null, HasEnded: false } || Array.Exists(held, room => room.World is null))
+            return nowMs;
+        return Running
+            .Select(world => world.NextDueMs(AwaitedLoopMsMin))
+            .Append(_store.NextDueMs(Life.Held) - RoomPolicy.WakeEarlyMs)
+            .Append(held.Length > 0 ? nowMs + AwakeStepMs : null)
+            .Min();
+    }
+}
