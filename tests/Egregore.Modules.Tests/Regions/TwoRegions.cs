@@ -19,6 +19,8 @@ internal sealed class TwoRegions(Func<Game> newGame, params string[] homeSetting
 
     public Uri Us { get; } = new($"http://127.0.0.1:{Postgres.FreePort()}/");
 
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     public string Key => SigningKey.ExportForRegions(PathOf("eu"))!;
 
     public string[] AsDistant => [$"Regions:Home={Eu}", "Regions:Name=us", $"Regions:Key={Key}"];
@@ -57,7 +59,8 @@ internal sealed class TwoRegions(Func<Game> newGame, params string[] homeSetting
             {
                 Log = false,
                 ApiKeys = [new("operator", ApiKey)],
-            }
+            },
+            services => services.AddSingleton(Time)
         );
     }
 
