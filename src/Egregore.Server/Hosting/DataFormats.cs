@@ -10,13 +10,7 @@ namespace Egregore.Server.Hosting;
 /// </summary>
 internal static class DataFormats
 {
-    private static readonly SqlFormat s_shared = new(
-        Path.Combine(SqliteSharedStore.FolderName, Path.GetFileNameWithoutExtension(SqliteSharedStore.FileName)),
-        $"PRAGMA user_version",
-        SqliteSharedStore.FormatVersion
-    );
-
-    /// <exception cref="EgregoreEnvironmentException">A file has the format of another version.</exception>
+    /// <exception cref="EgregoreEnvironmentException">A file's format is newer, or was never released.</exception>
     /// <exception cref="JournalStoreException">The shared tables have no file of their format.</exception>
     public static void Check(ServerOptions options, IEnumerable<SqlFormat> modules)
     {
@@ -27,14 +21,17 @@ internal static class DataFormats
                 _ = StoredSnapshotReader.TryReadHeader(journal.ReadSnapshot(newest).FirstOrDefault().Span, out _);
         });
         SqliteSharedStore.CheckFolder(SqliteSharedStore.FolderIn(options.DataFolder));
-        foreach (var format in modules.Append(ConsoleDatabase.Format).Append(s_shared))
-        {
-            CheckFile(Path.Combine(options.DataFolder, $"{format.Name}.db"), path =>
+        var shared = Path.Combine(SqliteSharedStore.FolderName, SqliteSharedStore.FileName);
+        CheckVersion(shared, SqliteSharedStore.Steps, file => file.Version);
+        foreach (var format in modules.Append(ConsoleDatabase.Format))
+            CheckVersion($"{format.Name}.db", format.Steps, file => file.Scalar(format.SelectVersion));
+
+        void CheckVersion(string name, SqlSteps steps, Func<Sqlite.Database, long> versionOf) =>
+            CheckFile(Path.Combine(options.DataFolder, name), path =>
             {
                 using var file = new Sqlite.Database(path, readOnly: true, isOffline: true);
-                StoredFormat.Check("the file", file.Scalar(format.Query.Format), format.Version);
+                steps.Check("the file", versionOf(file));
             });
-        }
     }
 
     private static void CheckFile(string path, Action<string> check)

@@ -11,16 +11,16 @@ internal sealed class ConsoleDatabase : IDisposable
 {
     public const long DayMs = 86_400_000;
 
-    public static readonly SqlFormat Format = new("console", $"SELECT version FROM console_schema", Version: 1);
+    public static readonly SqlFormat Format = new("console", "console_schema", new(First: 1, CreateTables()));
 
-    /// <summary>Opens the database, and creates its tables if they are missing.</summary>
+    /// <summary>Opens the database, and creates or upgrades its tables.</summary>
     /// <exception cref="EgregoreEnvironmentException">It cannot be opened.</exception>
     public ConsoleDatabase(IServiceProvider services)
     {
         Sql = services.OpenDatabase(Format.Name);
         try
         {
-            Sql.WriteAsync(Prepare).GetAwaiter().GetResult();
+            Sql.WriteAsync(Format.Upgrade).GetAwaiter().GetResult();
         }
         catch (Exception e) when (e is DbException or IOException)
         {
@@ -39,14 +39,12 @@ internal sealed class ConsoleDatabase : IDisposable
 
     public void Dispose() => Sql.Dispose();
 
-    private void Prepare(Sql sql)
+    private static SqlStep CreateTables()
     {
-        sql.RunScript("CREATE TABLE IF NOT EXISTS console_schema (version bigint NOT NULL)");
-        if (Format.IsIn(sql))
-            return;
-        using var script = new StreamReader(GetType().Assembly.GetManifestResourceStream("console.sql")!);
-        var bytewise = Sql.IsPostgres ? "COLLATE \"C\"" : "";
-        sql.RunScript(script.ReadToEnd().Replace("BYTEWISE", bytewise, StringComparison.Ordinal));
-        sql.Run($"INSERT INTO console_schema VALUES ({Format.Version})");
+        var script = SqlStep.Embedded(typeof(ConsoleDatabase), "console.sql");
+        return new(
+            Sqlite: script.Replace("BYTEWISE", "", StringComparison.Ordinal),
+            Postgres: script.Replace("BYTEWISE", "COLLATE \"C\"", StringComparison.Ordinal)
+        );
     }
 }

@@ -28,22 +28,21 @@ internal sealed class RoomBindings(SqlDatabase database, GameRegions regions, Lo
 {
     public const int PageSize = 500;
 
-    public static readonly SqlFormat Format = new("regions", $"SELECT version FROM region_schema", Version: 1);
+    public static readonly SqlFormat Format = new(
+        "regions",
+        "region_schema",
+        new(
+            First: 1,
+            new SqlStep(
+                "CREATE TABLE region_room (name text PRIMARY KEY, region text NOT NULL, asked_ms bigint NOT NULL)"
+            )
+        )
+    );
 
     /// <summary>A name stays bound for this long, even without a room. Its first player is still joining.</summary>
     private const int FreshMs = 60_000;
 
-    public Task PrepareAsync() =>
-        database.WriteAsync(sql =>
-        {
-            sql.RunScript("CREATE TABLE IF NOT EXISTS region_schema (version bigint NOT NULL)");
-            if (Format.IsIn(sql))
-                return;
-            sql.RunScript(
-                "CREATE TABLE region_room (name text PRIMARY KEY, region text NOT NULL, asked_ms bigint NOT NULL)"
-            );
-            sql.Run($"INSERT INTO region_schema VALUES ({Format.Version})");
-        });
+    public Task PrepareAsync() => database.WriteAsync(Format.Upgrade);
 
     public async Task<string> ClaimAsync(string name, string region)
     {

@@ -66,6 +66,9 @@ internal sealed class Database : IDisposable
 
     public string Path { get; }
 
+    /// <summary>The version of its tables; 0 for a new file.</summary>
+    public long Version => Scalar("PRAGMA user_version");
+
     /// <summary>Runs a statement without keeping it prepared.</summary>
     public void Execute(string sql)
     {
@@ -164,6 +167,20 @@ internal sealed class Database : IDisposable
         {
             _transaction = null;
         }
+    }
+
+    /// <summary>Runs the steps that the file's <c>user_version</c> lacks, in one transaction.</summary>
+    public void Upgrade(SqlSteps steps)
+    {
+        if (Version == steps.Version)
+            return;
+        Transaction(() =>
+        {
+            // Read again, since another process may have been first.
+            foreach (var step in steps.After(Path, Version))
+                Execute(step.Sqlite);
+            Execute($"PRAGMA user_version = {steps.Version}");
+        });
     }
 
     /// <summary>Leaves the write-ahead log as it is when the connection closes.</summary>

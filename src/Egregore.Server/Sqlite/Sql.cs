@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
+using Microsoft.Data.Sqlite;
 
 namespace Egregore.Server.Sqlite;
 
@@ -54,6 +55,15 @@ public sealed class Sql
 
     /// <summary>Whether a query of the form <c>SELECT 1</c> has a row.</summary>
     public bool Exists(FormattableString query) => Stream<long>(query).Any();
+
+    /// <summary>Runs a step without a timeout, since it may rewrite a large table.</summary>
+    internal void RunStep(SqlStep step)
+    {
+        using var command = _connection.CreateCommand();
+        command.CommandText = _connection is SqliteConnection ? step.Sqlite : step.Postgres;
+        command.CommandTimeout = 0;
+        command.ExecuteNonQuery();
+    }
 
     internal void Close()
     {

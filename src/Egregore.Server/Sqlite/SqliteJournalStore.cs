@@ -24,7 +24,6 @@ public sealed class SqliteJournalStore : IJournalStore
         "SELECT max((SELECT coalesce(max(number), 0) FROM groups), "
         + "(SELECT coalesce(max(number), 1) - 1 FROM snapshots))";
     private const int PageBytes = 4096;
-    private const int FormatVersion = 1;
     private const int LockAttempts = 10;
     private const int LockPauseMs = 20;
 
@@ -33,6 +32,18 @@ public sealed class SqliteJournalStore : IJournalStore
 
     // Groups are written once and read only at the start, so a cache gains nothing.
     private const int CacheKiB = 32;
+
+    private static readonly SqlSteps Steps = new(
+        First: 1,
+        new SqlStep(
+            """
+            CREATE TABLE IF NOT EXISTS groups(number INTEGER PRIMARY KEY, bytes BLOB NOT NULL);
+            CREATE TABLE IF NOT EXISTS snapshots(number INTEGER PRIMARY KEY);
+            CREATE TABLE IF NOT EXISTS snapshot_parts(
+              snapshot INTEGER NOT NULL, part INTEGER NOT NULL, bytes BLOB NOT NULL, UNIQUE(snapshot, part))
+            """
+        )
+    );
 
     private readonly string _path;
     private readonly SqliteJournalOptions _options;
@@ -296,8 +307,8 @@ public sealed class SqliteJournalStore : IJournalStore
         var connection = new Database(path, IsReadOnly, isOffline: _options.Access == JournalAccess.ReadOffline);
         try
         {
-            var version = connection.Scalar("PRAGMA user_version");
-            StoredFormat.Check("the journal", version, FormatVersion);
+            var version = connection.Version;
+            Steps.Check("the journal", version);
             if (!IsReadOnly)
             {
                 Prepare(connection, version);
@@ -334,21 +345,7 @@ public sealed class SqliteJournalStore : IJournalStore
             connection.DisableCheckpointOnClose();
             throw Emptied();
         }
-        if (version == 0)
-        {
-            connection.Transaction(() =>
-            {
-                connection.Execute(
-                    "CREATE TABLE IF NOT EXISTS groups(number INTEGER PRIMARY KEY, bytes BLOB NOT NULL)"
-                );
-                connection.Execute("CREATE TABLE IF NOT EXISTS snapshots(number INTEGER PRIMARY KEY)");
-                connection.Execute(
-                    "CREATE TABLE IF NOT EXISTS snapshot_parts(snapshot INTEGER NOT NULL, part INTEGER NOT NULL, "
-                        + "bytes BLOB NOT NULL, UNIQUE(snapshot, part))"
-                );
-                connection.Execute($"PRAGMA user_version = {FormatVersion}");
-            });
-        }
+        connection.Upgrade(Steps);
     }
 
     private void Close()

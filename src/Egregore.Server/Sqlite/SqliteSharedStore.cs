@@ -16,7 +16,6 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
     public const string FolderName = "shared";
 
     public const string FileName = "tables.db";
-    public const int FormatVersion = 1;
 
     /// <summary>The end of the log.</summary>
     public const string PositionSql = "SELECT next FROM log ORDER BY start DESC LIMIT 1";
@@ -25,6 +24,16 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
     private const int CacheKiB = 16 * 1024;
     private const string StoredSql = "SELECT 1 FROM log WHERE start = ?1 AND bytes = ?2";
     private const string Ranges = "SELECT key, value FROM entries WHERE key >= ?1 AND key < ?2 ORDER BY key";
+
+    public static readonly SqlSteps Steps = new(
+        First: 1,
+        new SqlStep(
+            """
+            CREATE TABLE entries (key BLOB PRIMARY KEY, value BLOB NOT NULL) STRICT, WITHOUT ROWID;
+            CREATE TABLE log (start INTEGER PRIMARY KEY, next INTEGER NOT NULL, bytes BLOB NOT NULL) STRICT
+            """
+        )
+    );
 
     private readonly string _path = Path.GetFullPath(Path.Combine(folder, FileName));
     private readonly FileLease _lease = new(Path.Combine(folder, FileName));
@@ -207,10 +216,9 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
         var connection = new Database(_path, isReadOnly);
         try
         {
-            var version = connection.Scalar("PRAGMA user_version");
-            StoredFormat.Check(_path, version, FormatVersion);
+            Steps.Check(_path, connection.Version);
             if (!isReadOnly)
-                Prepare(connection, isNew: version == 0);
+                Prepare(connection);
             // It shows that there was data, if the file is lost.
             if (!isReadOnly && !File.Exists(_path + ".lock"))
                 File.WriteAllText(_path + ".lock", "1");
@@ -225,19 +233,9 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
         }
     }
 
-    private static void Prepare(Database connection, bool isNew)
+    private static void Prepare(Database connection)
     {
         connection.Execute($"PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA cache_size = -{CacheKiB}");
-        if (!isNew)
-            return;
-        connection.Execute(
-            $"""
-            BEGIN;
-            CREATE TABLE entries (key BLOB PRIMARY KEY, value BLOB NOT NULL) STRICT, WITHOUT ROWID;
-            CREATE TABLE log (start INTEGER PRIMARY KEY, next INTEGER NOT NULL, bytes BLOB NOT NULL) STRICT;
-            PRAGMA user_version = {FormatVersion};
-            COMMIT
-            """
-        );
+        connection.Upgrade(Steps);
     }
 }

@@ -6,14 +6,15 @@ namespace Egregore.World.Journal;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class StoredFormat
 {
-    /// <summary>Compares a store's format with the one that this version reads and writes.</summary>
+    /// <summary>Compares a store's format with those that this version opens.</summary>
     /// <param name="what">Names the store in the message.</param>
     /// <param name="stored">The number of its format; 0 for a new store.</param>
+    /// <param name="first">The number of the first format that was released.</param>
     /// <param name="current">This version's number.</param>
     /// <exception cref="JournalStoreException">It has another format.</exception>
-    public static void Check(string what, long stored, int current)
+    public static void Check(string what, long stored, int first, int current)
     {
-        if (stored != 0 && stored != current)
+        if (stored != 0 && (stored < first || stored > current))
             throw stored > current ? Newer(what) : Unreleased(what);
     }
 

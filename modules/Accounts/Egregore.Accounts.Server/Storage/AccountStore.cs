@@ -87,19 +87,15 @@ internal sealed partial class AccountStore(SqlDatabase database, AccountOptions 
         };
     }
 
-    public static SqlFormat Format { get; } = new("accounts", $"SELECT version FROM account_schema", Version: 1);
+    public static SqlFormat Format { get; } =
+        new(
+            "accounts",
+            "account_schema",
+            new(First: 1, new SqlStep(SqlStep.Embedded(typeof(AccountStore), "schema.sql")))
+        );
 
-    /// <summary>Creates the tables if they are missing, and refuses those of another format.</summary>
-    public Task PrepareAsync() =>
-        database.WriteAsync(sql =>
-        {
-            sql.RunScript("CREATE TABLE IF NOT EXISTS account_schema (version bigint NOT NULL)");
-            if (Format.IsIn(sql))
-                return;
-            using var script = new StreamReader(GetType().Assembly.GetManifestResourceStream("schema.sql")!);
-            sql.RunScript(script.ReadToEnd());
-            sql.Run($"INSERT INTO account_schema VALUES ({Format.Version})");
-        });
+    /// <summary>Creates or upgrades the tables, and refuses those of a newer format.</summary>
+    public Task PrepareAsync() => database.WriteAsync(Format.Upgrade);
 
     /// <summary>The account of a device, or its guest; null if the device was signed out.</summary>
     public Task<AccountInfo?> FindByDeviceAsync(PeerId device) =>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Dapper;
 using Egregore.Protocol;
+using Egregore.Server.Sqlite;
 using Egregore.World.Journal;
 using Npgsql;
 
@@ -9,7 +10,7 @@ namespace Egregore.Cluster.Storage;
 /// <summary>Connects to a cluster's PostgreSQL database, creates its tables, and runs single statements.</summary>
 internal static class ClusterDatabase
 {
-    private const int SchemaVersion = 9;
+    private const string Name = "the cluster's database";
 
     /// <summary>Serializes nodes that start at the same time.</summary>
     private const long SchemaLock = 0x4547_5245_474f_5245;
@@ -17,7 +18,12 @@ internal static class ClusterDatabase
     /// <summary>The operator's connection string can override these.</summary>
     private const string Defaults = "Timeout=5;Command Timeout=5;Maximum Pool Size=20;";
 
-    /// <summary>Connects, and creates the tables if they are missing.</summary>
+    private static readonly SqlSteps Steps = new(
+        First: 9,
+        new SqlStep(SqlStep.Embedded(typeof(ClusterDatabase), "schema.sql"))
+    );
+
+    /// <summary>Connects, and creates or upgrades the tables.</summary>
     /// <param name="options">Supplies the connection string.</param>
     /// <param name="seed">The seed of the worlds; null for the stored one, or 1.</param>
     /// <param name="cancel">Cancels the operation.</param>
@@ -53,13 +59,18 @@ internal static class ClusterDatabase
         using var data = NpgsqlDataSource.Create(Settings(database));
         try
         {
-            var seed = data.Query<string>("SELECT seed FROM egregore")[0];
+            var (version, seed) = data.Query<(int, string)>("SELECT version, seed FROM egregore")[0];
+            Steps.Check(Name, version);
             return read(data, ulong.Parse(seed, CultureInfo.InvariantCulture));
         }
         catch (NpgsqlException e)
         {
             var reason = e.SqlState == PostgresErrorCodes.UndefinedTable ? "no node has used it yet" : Reason(e);
             throw new EgregoreEnvironmentException($"the cluster's database: {reason}", e);
+        }
+        catch (JournalStoreException e) when (e.IsOtherFormat)
+        {
+            throw new EgregoreEnvironmentException(e.Message, e);
         }
     }
 
@@ -133,7 +144,8 @@ internal static class ClusterDatabase
     private static ulong Prepare(NpgsqlConnection connection, ulong? seed)
     {
         using var transaction = connection.BeginTransaction();
-        connection.Execute($"SELECT pg_advisory_xact_lock({SchemaLock})");
+        // Without a timeout, since another node's step may rewrite a large table.
+        connection.Execute($"SELECT pg_advisory_xact_lock({SchemaLock})", commandTimeout: 0);
         connection.Execute("CREATE TABLE IF NOT EXISTS egregore (version int NOT NULL, seed text NOT NULL, key bytea)");
         var wanted = (seed ?? 1).ToString(CultureInfo.InvariantCulture);
         connection.Execute(
@@ -141,7 +153,7 @@ internal static class ClusterDatabase
             new { wanted }
         );
         var (version, stored) = connection.QuerySingle<(int, string)>("SELECT version, seed FROM egregore");
-        StoredFormat.Check("the cluster's database", version, SchemaVersion);
+        var steps = Steps.After(Name, version);
         if (seed is not null && stored != wanted)
         {
             throw new EgregoreEnvironmentException(
@@ -149,14 +161,9 @@ internal static class ClusterDatabase
             );
         }
 
-        if (version == 0)
-        {
-            var resource = typeof(ClusterDatabase).Assembly.GetManifestResourceStream("schema.sql")!;
-            using var script = new StreamReader(resource);
-            connection.Execute(script.ReadToEnd());
-            connection.Execute($"UPDATE egregore SET version = {SchemaVersion}");
-        }
-
+        foreach (var step in steps)
+            connection.Execute(step.Postgres, commandTimeout: 0);
+        connection.Execute($"UPDATE egregore SET version = {Steps.Version}");
         transaction.Commit();
         return ulong.Parse(stored, CultureInfo.InvariantCulture);
     }

@@ -13,13 +13,19 @@ internal static class Schema
 
     public static readonly SqlFormat Format = new(
         Name,
-        $"SELECT CAST(value AS bigint) FROM payment_setting WHERE name = 'schema'",
-        Version: 8
+        new SqlSteps(First: 8, CreateTables()),
+        "CREATE TABLE IF NOT EXISTS payment_setting (name text PRIMARY KEY, value text NOT NULL)",
+        "SELECT CAST(value AS bigint) FROM payment_setting WHERE name = 'schema'",
+        version =>
+            "DELETE FROM payment_setting WHERE name = 'schema'; "
+            + $"INSERT INTO payment_setting VALUES ('schema', '{version}')"
     );
 
-    /// <summary>Creates the tables if they are missing, and refuses those of another format.</summary>
-    public static Task PrepareAsync(SqlDatabase database) =>
-        database.WriteAsync(sql => Prepare(sql, database.IsPostgres));
+    /// <summary>Creates or upgrades the tables, and refuses those of a newer format.</summary>
+    public static Task PrepareAsync(SqlDatabase database) => PrepareAsync(database, Format);
+
+    public static Task PrepareAsync(SqlDatabase database, SqlFormat format) =>
+        database.WriteAsync(sql => Prepare(sql, format, database.IsPostgres));
 
     public static string? Setting(this Sql sql, string name) =>
         sql.Find<string>($"SELECT value FROM payment_setting WHERE name = {name}");
@@ -33,19 +39,13 @@ internal static class Schema
             $"INSERT INTO payment_setting VALUES ({name}, {value}) ON CONFLICT (name) DO UPDATE SET value = {value}"
         );
 
-    private static void Prepare(Sql sql, bool isPostgres)
+    private static void Prepare(Sql sql, SqlFormat format, bool isPostgres)
     {
-        sql.RunScript("CREATE TABLE IF NOT EXISTS payment_setting (name text PRIMARY KEY, value text NOT NULL)");
-        if (!Format.IsIn(sql))
-        {
-            // In SQLite, only "integer" makes the key the row's id.
-            var number = isPostgres ? "bigint" : "integer";
-            sql.RunScript(Read("schema.sql").Replace("ROW_NUMBER", number, StringComparison.Ordinal));
-            sql.RunScript(Read(isPostgres ? "postgres.sql" : "sqlite.sql"));
-            sql.Set("schema", $"{Format.Version}");
-        }
+        sql.RunScript(format.CreateVersion);
+        // Before the steps, since they change the identity too.
         if (sql.Setting("identity") is { } identity && identity != IdentityOf(sql, isPostgres))
             sql.Set(Copied, "");
+        format.Upgrade(sql);
         sql.Set("identity", IdentityOf(sql, isPostgres));
     }
 
@@ -55,9 +55,10 @@ internal static class Schema
             ? sql.Find<string>($"SELECT oid || ' ' || xmin FROM pg_type WHERE oid = 'payment_setting'::regtype")!
             : $"{sql.Find<long>($"PRAGMA schema_version")}";
 
-    private static string Read(string name)
-    {
-        using var script = new StreamReader(typeof(Schema).Assembly.GetManifestResourceStream(name)!);
-        return script.ReadToEnd();
-    }
+    // In SQLite, only "integer" makes the key the row's id.
+    private static SqlStep CreateTables() => new(Script("integer", "sqlite.sql"), Script("bigint", "postgres.sql"));
+
+    private static string Script(string rowNumber, string dialect) =>
+        SqlStep.Embedded(typeof(Schema), "schema.sql").Replace("ROW_NUMBER", rowNumber, StringComparison.Ordinal)
+        + SqlStep.Embedded(typeof(Schema), dialect);
 }
