@@ -1,6 +1,7 @@
 // The steps that make.mjs runs, by name.
 import { drawCharts } from './charts.mjs';
 import { tryFirstGame } from './first-game.mjs';
+import { lint } from './lint.mjs';
 import { newGame, pack } from './packages.mjs';
 import { release, upload } from './release.mjs';
 import { serveTourAndArena } from './run.mjs';
@@ -13,6 +14,7 @@ const STEPS = {
   // make.mjs has checked it.
   toolchain: () => {},
   npm: installNpm,
+  lint,
   web: buildWeb,
   tab: buildTab,
   tools: buildFor,
