@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using Egregore.Internal;
-using Egregore.Server.Core.Effects;
 using Egregore.Testing;
 using Egregore.World;
 
@@ -160,14 +159,14 @@ public sealed partial class EffectTests
         Assert.Equal(12, _world.Http.Requests.Count);
         var key = Assert.Single(Keys.Distinct());
         Assert.Contains(
-            $"Error: effect announce ({key}) failed on its last attempt, number 12: Connection refused. It is kept "
-                + "for 7 days. To try again: egregore call retry_effects --room den",
+            $"Error: effect announce ({key}) failed on its last attempt, number 12: Connection refused. It is kept. "
+                + "To try again: egregore call retry_effects --room den",
             _world.Log.Last(),
             StringComparison.Ordinal
         );
 
         _world.Restart();
-        Assert.NotNull(_world.World("den").Parts.Effects!.FailedEndsMs);
+        _world.Skip(TimeSpan.FromDays(400));
         Assert.Equal(
             $"announce {key}: Connection refused",
             Assert.Single(_world.Call(FailedEffects.Calls.ListFailedEffects(), "den"))
@@ -176,7 +175,7 @@ public sealed partial class EffectTests
         Assert.Equal(1, _world.Call(FailedEffects.Calls.RetryEffects(), "den"));
         _world.Advance(seconds: 1);
         Assert.Equal(Enumerable.Repeat(key, 13), Keys);
-        Assert.Null(_world.World("den").Parts.Effects!.FailedEndsMs);
+        Assert.Empty(_world.Call(FailedEffects.Calls.ListFailedEffects(), "den"));
     }
 
     [Fact]
@@ -206,19 +205,20 @@ public sealed partial class EffectTests
     }
 
     [Fact]
-    public void Running_and_failed_effects_are_bounded()
+    public void Running_effects_are_bounded_and_no_failed_one_is_dropped()
     {
         _world = Start(new EffectOptions { RunningMax = 2 });
         _world.ExpectsExceptions = true;
         _world.Http.Respond = _ => null;
-        for (var i = 0; i < EffectRunner.FailedMax + 2; i++)
+        for (var i = 0; i < 1_002; i++)
             _world.Call(Shop.Calls.Announce($"{i}"));
         _world.Advance(seconds: 29);
         Assert.Equal(2, _world.Http.Requests.Count);
 
         _world.Http.Respond = _ => new TestResponse(400);
         _world.Advance(seconds: 210);
-        Assert.Equal(2, _world.Log.Count(line => line.Contains("only 1000 are kept", StringComparison.Ordinal)));
+        Assert.Equal(1_000, _world.Call(FailedEffects.Calls.DiscardEffects()));
+        Assert.Equal(2, _world.Call(FailedEffects.Calls.DiscardEffects()));
         var large = Assert.Throws<ReducerRejectedException>(() =>
             _world.Call(Shop.Calls.Announce(new string('x', 13_000)))
         );

@@ -144,7 +144,7 @@ public sealed partial class RegionTests
         _eu.Call(Guild.Calls.Grant(Away, 1));
         _us.Call(Guild.Calls.Finish(), ada.Room);
         _us.Advance(seconds: 1);
-        Assert.True(_us.World(ada.Room).Status.IsHeldUp);
+        Assert.True(_us.World(ada.Room).Status.IsBusy);
         _us.Restart();
         _us.Advance(seconds: 30);
         Assert.Empty(_us.Rows<Guild.Career>());
@@ -152,7 +152,7 @@ public sealed partial class RegionTests
         _regions.SetCut("us", isCut: false);
         _us.Advance(seconds: 10);
         AssertAgree(_eu, _us);
-        Assert.False(_us.World(ada.Room).Status.IsHeldUp);
+        Assert.False(_us.World(ada.Room).Status.IsBusy);
         Assert.Equal([1, 1], _eu.Rows<Guild.Career>().Select(career => career.Matches));
         Assert.Equal(7, _eu.Rows<Guild.Wallet>().Single(wallet => wallet.Player == ada.Id).Coins);
     }

@@ -93,15 +93,22 @@ public sealed partial class SharedTableTests
     }
 
     [Fact]
-    public void A_trigger_that_still_waits_when_the_server_stops_is_logged()
+    public void Triggers_that_still_wait_when_the_server_stops_run_after_its_start()
     {
         _world = new TestWorld<Track>();
         var ada = _world.Join("Ada", "a");
-        FillSharedDisk();
+        var repair = FillSharedDisk();
         ada.Move(new TopDownInput(127, 0));
-        _world.Advance(seconds: 3);
+        _world.Advance(seconds: 6);
+        ada.Drop();
         _world.StopServer();
-        Assert.Contains(_world.Log, line => line.Contains($"of player {ada.Id} is lost", StringComparison.Ordinal));
+        repair();
+
+        _world.StartServer();
+        _world.Advance(seconds: 35);
+
+        Assert.Equal(new Track.Diary(ada.Id, "enter exit leave"), Assert.Single(_world.Rows<Track.Diary>()));
+        Assert.True(JournalReplay.Run(WorldDefinition.Of(new Track()), _world.Journal("a")).IsEqual);
     }
 
     [Fact]

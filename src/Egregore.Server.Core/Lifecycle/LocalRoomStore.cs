@@ -1,3 +1,4 @@
+using Egregore.Server.Core.Routing;
 using Egregore.World.Journal;
 
 namespace Egregore.Server.Core.Lifecycle;
@@ -17,6 +18,7 @@ internal abstract class LocalRoomStore(AuthorityOptions options) : IRoomStore
     private readonly SortedSet<(long AtMs, string Name)> _due = new(ByTime);
     private readonly SortedSet<string> _troubled = new(StringComparer.Ordinal);
     private readonly Dictionary<PeerId, int> _created = [];
+    private readonly Dictionary<string, int> _sites = new(StringComparer.Ordinal);
     private long _count;
 
     public long CountPerNode => Volatile.Read(ref _count);
@@ -41,6 +43,12 @@ internal abstract class LocalRoomStore(AuthorityOptions options) : IRoomStore
     {
         lock (_gate)
             return _created.GetValueOrDefault(creator);
+    }
+
+    public int CountOfSite(string site)
+    {
+        lock (_gate)
+            return _sites.GetValueOrDefault(site);
     }
 
     public StoredRoom? Find(string name)
@@ -152,7 +160,15 @@ internal abstract class LocalRoomStore(AuthorityOptions options) : IRoomStore
     private void Count(StoredRoom room, int change)
     {
         _count += RoomNames.IsZone(room.Name) ? 0 : change;
-        if (!room.Creator.IsNone && (_created[room.Creator] = _created.GetValueOrDefault(room.Creator) + change) == 0)
-            _created.Remove(room.Creator);
+        Add(_created, room.Creator);
+        Add(_sites, $"{AddressPrefix.SiteOf(room.Address)}");
+
+        void Add<TKey>(Dictionary<TKey, int> counts, TKey key)
+            where TKey : notnull
+        {
+            counts[key] = counts.GetValueOrDefault(key) + change;
+            if (counts[key] == 0)
+                counts.Remove(key);
+        }
     }
 }

@@ -25,9 +25,18 @@ internal sealed class RoomQuota(IRoomStore store, AuthorityOptions options, Time
             : null;
 
     /// <summary>Charges an address for a new room. False: it may not create one now.</summary>
-    public bool TryTake(string name, string address) =>
-        store.CountPerNode < options.RoomsMax
-        && (address == StoredRoom.ServerAddress || (RoomNames.IsForMatch(name) ? _matches : _rooms).TryTake(address));
+    public bool TryTake(string name, string address)
+    {
+        var count = store.CountPerNode;
+        var free = options.RoomsMax - count;
+        if (free <= 0 || address == StoredRoom.ServerAddress)
+            return free > 0;
+        // Alone, an address takes at most half, as with connections. Before that, nobody needs to be counted.
+        var isCrowding =
+            count >= free
+            && store.CountOfSite($"{AddressPrefix.SiteOf(address)}") >= Math.Max(free, AddressSlots.AlwaysGranted);
+        return !isCrowding && (RoomNames.IsForMatch(name) ? _matches : _rooms).TryTake(address);
+    }
 
     /// <summary>Whether a player may be the first in a new room. It does not block.</summary>
     public bool HasShare(PeerId player) => store.CountOf(player) < options.RoomsPerPlayerMax;

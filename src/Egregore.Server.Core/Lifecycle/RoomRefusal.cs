@@ -50,6 +50,6 @@ internal static class RoomRefusals
             RoomRefusal.Unavailable => "the room cannot be opened; the server's log says why",
             RoomRefusal.Elsewhere => "this world is restarting, or runs on another node; see /where",
             _ => "the server has reached its limit of rooms (RoomsMax), or this address has created too many "
-                + "of late (RoomsPerAddressMax)",
+                + "(RoomsPerAddressMax)",
         };
 }

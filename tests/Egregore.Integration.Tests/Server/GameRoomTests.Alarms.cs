@@ -34,36 +34,12 @@ public sealed partial class GameRoomTests
             Assert.True(IsAwake(server, "blue"));
             await RingsAsync(server, 1);
             await SleepAsync(server, "blue");
-            Assert.False(File.Exists(Path.Combine(folder.Path, "rooms", "blue", "awake")));
+            Assert.Null(Rooms.RoomFolders.ReadFolder(Path.Combine(folder.Path, "rooms", "blue")).DueMs);
         }
     }
 
     [Fact]
-    public async Task A_chain_of_calls_keeps_an_abandoned_room_awake_only_for_a_time()
-    {
-        await using var server = await TestServer.StartAsync(
-            options => options with { RoomWakeHours = 1 },
-            game: new Parlour()
-        );
-        await using var ada = await EnterAsync(server, "blue");
-        await ada.SendAsync(Kind.PeerLeave, new PeerLeave { Peer = ada.Key.Id });
-        await ada.ReceiveUntilClosedAsync();
-        await server.Worlds.CallAsync(Parlour.Calls.Remind(seconds: 5, repeats: true), "blue");
-        for (var i = 1; i <= 3; i++)
-        {
-            await PassAsync(server, TimeSpan.FromMinutes(2));
-            Assert.True(IsAwake(server, "blue"));
-            await RingsAsync(server, i);
-        }
-
-        await PassAsync(server, TimeSpan.FromHours(1));
-        await SleepAsync(server, "blue");
-        await PassAsync(server, TimeSpan.FromHours(1));
-        Assert.False(IsAwake(server, "blue"));
-    }
-
-    [Fact]
-    public async Task A_closed_room_is_deleted_although_calls_are_scheduled()
+    public async Task A_closed_room_is_deleted_although_it_has_a_chain_of_calls()
     {
         using var folder = new TestFolder();
         await using var server = await TestServer.StartAsync(folder: folder.Path, game: new Parlour());

@@ -142,20 +142,6 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
-    public async Task A_restart_gives_an_address_no_new_share_of_rooms()
-    {
-        using var folder = new TestFolder();
-        await using (var server = await StartAsync(folder.Path, options => options with { RoomsPerAddressMax = 1 }))
-        await using (await EnterAsync(server, "blue")) { }
-
-        await using (var server = await StartAsync(folder.Path, options => options with { RoomsPerAddressMax = 1 }))
-        {
-            Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(server, new RoomRequest("red")));
-            Assert.StartsWith("m-", await MatchAsync(server), StringComparison.Ordinal);
-        }
-    }
-
-    [Fact]
     public async Task Health_fails_and_the_log_names_the_reducer_while_it_is_stuck_in_a_room()
     {
         using var log = new TestLog();

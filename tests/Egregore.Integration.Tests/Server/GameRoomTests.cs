@@ -223,7 +223,7 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
-    public async Task The_room_count_is_limited_and_rooms_that_nobody_entered_are_evicted()
+    public async Task The_room_count_is_limited_and_rooms_that_nobody_entered_are_dropped()
     {
         await using var server = await StartAsync(change: options => options with { RoomsMax = 2 });
         await RequestRoomAsync(server, new RoomRequest("one"));

@@ -1,3 +1,4 @@
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Rooms;
 using Egregore.Server.Tests.Support;
 using Egregore.World;
@@ -68,13 +69,18 @@ public sealed class RoomSchemaTests
 
         // The check would log each of these journals as unreadable.
         for (var i = 0; i < Rooms; i++)
-            await File.WriteAllTextAsync($"{Directory.CreateDirectory($"{folder.Path}/rooms/room-{i}")}/world.db", "x");
+        {
+            var room = Directory.CreateDirectory($"{folder.Path}/rooms/room-{i}");
+            await File.WriteAllTextAsync($"{room}/world.db", "x");
+            await File.WriteAllTextAsync($"{room}/room.json", """{ "DueMs": null, "IdleSinceMs": 1 }""");
+        }
+
         using var log = new TestLog();
         await using var restarted = await TestServer.StartAsync(folder: folder.Path, game: new MarkGame(), log: log);
 
         var rooms = restarted.Server.Services.GetRequiredService<GameRooms>();
         for (var i = 0; i < Rooms; i++)
-            Assert.Equal(RoomRefusal.None, rooms.Find($"room-{i}", "", out _, creates: false));
+            Assert.Equal(RoomRefusal.None, rooms.Find($"room-{i}", "", creates: false));
         Assert.Empty(log.Lines);
     }
 

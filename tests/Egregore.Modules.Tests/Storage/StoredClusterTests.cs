@@ -44,8 +44,6 @@ public sealed class StoredClusterTests : IDisposable
     public async Task A_database_of_the_first_release_opens_whole()
     {
         await RunAsync(await File.ReadAllTextAsync($"{_stored.Folder}/database.sql"));
-        // Rooms expire by the database's own clock.
-        await RunAsync("UPDATE world SET taken = now(), visited = now()");
         await using var node = await StartAsync();
 
         await AssertWorldsAsync(node);

@@ -49,6 +49,14 @@ internal sealed class PgRoomStore(
 
     public int CountOf(PeerId creator) => _created.GetValueOrDefault($"{creator}");
 
+    public int CountOfSite(string site)
+    {
+        const string Sql = """
+            SELECT count(*)::int FROM world WHERE maker = @site OR (@site LIKE '%:%' AND starts_with(maker, @site))
+            """;
+        return PgJournalStore.Translated(() => data.Query<int>(Sql, new { site }))[0];
+    }
+
     public StoredRoom? Find(string name) => Read("name = @name", new { name }).FirstOrDefault();
 
     public void Add(StoredRoom room)
@@ -115,12 +123,16 @@ internal sealed class PgRoomStore(
         return PgJournalStore.Translated(() => data.Query<string>(Claim, values));
     }
 
-    /// <summary>This node may have a lower <c>RoomKeepDays</c> than its predecessors, or mend a problem.</summary>
+    /// <summary>
+    /// This node may have a lower <c>RoomKeepDays</c> than its predecessors, or mend a problem. A room without a record
+    /// is woken once, and gets one.
+    /// </summary>
     private void ApplyOptions() =>
         Execute(
             """
             UPDATE world SET alarm = CASE WHEN problem IS NULL THEN idle_since + @keepMs ELSE 0 END
-            WHERE alarm > 0 AND (problem IS NOT NULL OR (NOT has_calls AND alarm > idle_since + @keepMs))
+            WHERE alarm > 0 AND (problem IS NOT NULL OR (NOT has_calls AND alarm > idle_since + @keepMs));
+            UPDATE world SET alarm = 0 WHERE alarm IS NULL AND idle_since = 0 AND name NOT LIKE '(%'
             """,
             new { keepMs = server.RoomKeepDays * DayMs }
         );

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Json;
 using Egregore.Protocol;
 using Egregore.Server.Api;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Matchmaking;
 using Egregore.Server.Rooms;
 using Egregore.Server.Tests.Support;
@@ -11,105 +12,48 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;
 
-// Idle rooms are evicted for new ones, and no address can starve the others.
+// Rooms expire from their folders, and no address can starve the others.
 public sealed partial class GameRoomTests
 {
     private const string Attacker = "203.0.113.66";
 
     [Fact]
-    public async Task The_longest_idle_room_is_evicted_unless_it_is_kept_or_has_a_scheduled_call()
+    public async Task A_full_server_deletes_no_room_and_only_those_that_are_not_kept_expire()
     {
         using var folder = new TestFolder();
-        await using (var server = await StartShedAsync(folder, roomsMax: 5))
+        await using (var server = await StartShedAsync(folder, roomsMax: 4))
         {
             await server.Worlds.CallAsync(new ReducerCall("play", new SetMark().ToArray()), "own");
             await PlayAsync(server, "kept", Address(1), "keep");
-            await PlayAsync(server, "timed", Address(2), "schedule");
-            await PlayAsync(server, "old", Address(3));
-            await PlayAsync(server, "young", Address(4));
+            await PlayAsync(server, "old", Address(2));
+            await PlayAsync(server, "young", Address(3));
 
-            await PlayAsync(server, "new", Address(5));
-            Assert.Equal(["kept", "new", "own", "timed", "young"], RoomFolders(folder));
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(server, new RoomRequest("new")));
+            Assert.Equal(["kept", "old", "own", "young"], RoomFolders(folder));
         }
 
-        // The marks survive a restart, and a table full of such rooms refuses new ones.
-        await using (var server = await StartShedAsync(folder, roomsMax: 5))
+        // As in a data folder of 0.1.0, or after a power cut: the journal says what a room is.
+        File.Delete(Path.Combine(folder.Path, "rooms", "kept", "room.json"));
+        await File.WriteAllTextAsync(Path.Combine(folder.Path, "rooms", "old", "room.json"), """{ "DueMs": nu""");
+        await using (var server = await StartShedAsync(folder, roomsMax: 4))
         {
-            await PlayAsync(server, "a", Address(6), "keep");
-            await PlayAsync(server, "b", Address(7), "keep");
-            Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(server, new RoomRequest("c")));
-            Assert.Equal(["a", "b", "kept", "own", "timed"], RoomFolders(folder));
+            await PassAndSleepAsync(server, TimeSpan.Zero);
+            await PassAndSleepAsync(server, TimeSpan.FromDays(89));
+            Assert.Equal(["kept", "old", "own", "young"], RoomFolders(folder));
+            await PassAndSleepAsync(server, TimeSpan.FromDays(2));
+            Assert.Equal(["kept", "own"], RoomFolders(folder));
         }
     }
 
     [Fact]
-    public async Task An_address_displaces_four_rooms_of_others_and_no_more()
+    public async Task An_address_that_has_used_its_matches_keeps_no_opponent_from_one()
     {
-        using var folder = new TestFolder();
-        await using var server = await StartShedAsync(folder, roomsMax: 6);
-        for (var i = 1; i <= 6; i++)
-            await PlayAsync(server, $"h{i}", Address(i));
-
-        // Its rooms are running, so none of them can be evicted.
-        for (var i = 1; i <= 4; i++)
-            await (await TestClient.JoinAsync(server, address: Attacker, path: $"/ws/x{i}")).DisposeAsync();
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(server, new RoomRequest("x5"), Attacker));
-        for (var i = 1; i <= 4; i++)
-            await SleepAsync(server, $"x{i}");
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(server, new RoomRequest("x5"), Attacker));
-
-        await PlayAsync(server, "h7", Address(7));
-        Assert.Equal(["h5", "h6", "h7", "x2", "x3", "x4"], RoomFolders(folder));
-    }
-
-    [Fact]
-    public async Task Asking_first_for_the_name_of_a_room_gives_no_right_to_evict_it()
-    {
-        using var folder = new TestFolder();
-        await using var server = await StartAsync(folder.Path, options => options with { RoomsPerAddressMax = 1 });
-        Assert.Equal(HttpStatusCode.OK, await StatusAsync(server, new RoomRequest("guild"), Attacker));
-        await PlayAsync(server, "guild", Address(1), "set_mark");
-
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(server, new RoomRequest("other"), Attacker));
-        Assert.Equal(["guild"], RoomFolders(folder));
-
-        // An abandoned room must not keep a school from making new ones.
-        await PassAsync(server, TimeSpan.FromDays(8));
-        await PlayAsync(server, "other", Attacker, "set_mark");
-        Assert.Equal(["other"], RoomFolders(folder));
-    }
-
-    [Fact]
-    public async Task Abandoned_rooms_count_as_free_for_a_school()
-    {
-        using var folder = new TestFolder();
-        await using var server = await StartShedAsync(folder, roomsMax: 10);
-        for (var i = 0; i < 10; i++)
-            await PlayAsync(server, $"h{i}", Address(i));
-        await PassAsync(server, TimeSpan.FromDays(8));
-
-        for (var i = 0; i < 5; i++)
-            await RequestRoomAsync(server, new RoomRequest(Create: true));
-
-        Assert.Equal(["h5", "h6", "h7", "h8", "h9"], RoomFolders(folder));
-    }
-
-    [Fact]
-    public async Task An_address_at_its_limit_replaces_its_own_room_and_has_a_limit_of_matches()
-    {
-        using var folder = new TestFolder();
-        await using var server = await StartAsync(folder.Path, options => options with { RoomsPerAddressMax = 1 });
-        await PlayAsync(server, "other", Address(1), "set_mark");
+        await using var server = await StartAsync(change: options => options with { RoomsPerAddressMax = 1 });
         var orders = server.Server.Services.GetRequiredService<RoomOrders>();
         Assert.Equal(RoomRefusal.None, await orders.CreateAsync("p-first", Attacker, CancellationToken.None));
-        await PlayAsync(server, "p-first", Attacker, "set_mark");
-        await PlayAsync(server, "second", Attacker, "set_mark");
-        Assert.Equal(["other", "second"], RoomFolders(folder));
-
         Assert.Equal(RoomRefusal.None, await orders.CreateAsync("m-1", Attacker, CancellationToken.None));
         Assert.Equal(RoomRefusal.TooMany, await orders.CreateAsync("m-2", Attacker, CancellationToken.None));
 
-        // That does not keep its opponent from a match.
         var placed = new TaskCompletionSource<string>();
         ((IMatchmakerContext)orders).Place(null, [Attacker, Address(1)], new(), (room, _) => placed.SetResult(room));
         Assert.True(IsAwake(server, await placed.Task));
@@ -150,7 +94,7 @@ public sealed partial class GameRoomTests
         await PlayAsync(server, "entered", Address(1), reducer: null);
         await PassAsync(server, TimeSpan.FromHours(20));
         Assert.Equal(["entered", "played"], RoomFolders(folder));
-        await PassAsync(server, TimeSpan.FromHours(5));
+        await PassAndSleepAsync(server, TimeSpan.FromHours(5));
         Assert.Equal(["played"], RoomFolders(folder));
     }
 
@@ -196,6 +140,14 @@ public sealed partial class GameRoomTests
         await using var ada = await TestClient.JoinAsync(server, own, path: "/ws/blue");
     }
 
+    /// <summary>Lets time pass, and waits until the rooms that it has woken sleep again or have ended.</summary>
+    private static async Task PassAndSleepAsync(TestServer server, TimeSpan time)
+    {
+        await PassAsync(server, time);
+        foreach (var (room, _) in server.Server.Services.GetRequiredService<GameRooms>().Held())
+            await SleepAsync(server, room);
+    }
+
     private static string Address(int number) => $"198.51.100.{number}";
 
     private static Task<TestServer> StartShedAsync(TestFolder folder, int roomsMax, TestLog? log = null) =>
@@ -230,9 +182,6 @@ public sealed partial class GameRoomTests
         {
             world.Reducer<SetMark>("play", (_, _) => { });
             world.Reducer<SetMark>("keep", (ctx, _) => ctx.KeepRoom());
-            world.Reducer<SetMark>("schedule", (ctx, args) =>
-                ctx.Schedule(new("play", args.ToArray()), ctx.WorldTimeMs + (30 * 86_400_000L))
-            );
         }
     }
 }
