@@ -38,7 +38,7 @@ addEventListener('fetch', (event) => {
   if (method !== 'GET' || !url.startsWith(root.href)) return;
   const path = new URL(url).pathname.replace(/\/$/, '/index.html');
   const file = decodeURIComponent(path.slice(root.pathname.length));
-  if (FILES.includes(file)) event.respondWith(answer(event.request, file));
+  if (FILES.includes(file)) event.respondWith(answer(event.request, file).then(uncached));
 });
 
 /** If it fails, the browser keeps the previous version, and tries again at the next visit. */
@@ -63,7 +63,7 @@ async function store() {
 }
 
 async function download(file) {
-  const response = await fetch(addressOf(file), { cache: 'no-cache' });
+  const response = await fetchFresh(addressOf(file));
   if (!response.ok) throw new Error(`The game cannot be stored: ${response.url} has the status ${response.status}.`);
   return response;
 }
@@ -77,7 +77,7 @@ async function answer(request, file) {
   const isPage = request.mode === 'navigate';
   if (isPage) await chooseRelease(cache);
   const stored = await cache.match(addressOf(file), { ignoreVary: true });
-  if (!stored || isOutdated || (await cache.match(addressOf(OUTDATED)))) return fetch(request);
+  if (!stored || isOutdated || (await cache.match(addressOf(OUTDATED)))) return fetchFresh(request);
   if (Date.now() < offlineUntilMs) return stored;
   if (file !== DESCRIPTION) return CODE.test(file) && !isPage ? stored : ((await tryFetch(request)) ?? stored);
   const description = await tryFetch(request);
@@ -85,9 +85,17 @@ async function answer(request, file) {
   return description ?? stored;
 }
 
+/** Under a `max-age`, the tab would reuse a script from its memory for the next page, without asking this worker. */
+function uncached(response) {
+  if (response.type === 'opaqueredirect') return response;
+  const headers = new Headers(response.headers);
+  headers.set('cache-control', 'no-cache');
+  return new Response(response.body, { status: response.status, headers });
+}
+
 async function chooseRelease(cache) {
   const isHeld = await cache.delete(addressOf(HELD));
-  const description = isHeld ? undefined : await tryFetch(new Request(addressOf(DESCRIPTION), { cache: 'no-cache' }));
+  const description = isHeld ? undefined : await tryFetch(addressOf(DESCRIPTION));
   offlineUntilMs = description ? 0 : Date.now() + OFFLINE_MS;
   await setOutdated(cache, await isOtherBuild(description));
 }
@@ -103,9 +111,14 @@ async function setOutdated(cache, value) {
   await (value ? cache.put(entry, new Response()).catch(console.warn) : cache.delete(entry));
 }
 
+/** Asks the server each time: under a `max-age`, the browser's own cache has files of earlier releases. */
+function fetchFresh(request) {
+  return fetch(request, { cache: 'no-cache' });
+}
+
 /** Resolves to undefined if the network or the server is down. */
 async function tryFetch(request) {
   const late = new Promise((resolve) => setTimeout(resolve, WAIT_MS));
-  const response = await Promise.race([fetch(request), late]).catch(() => undefined);
+  const response = await Promise.race([fetchFresh(request), late]).catch(() => undefined);
   return response?.status < 500 ? response : undefined;
 }

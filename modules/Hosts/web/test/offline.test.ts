@@ -10,7 +10,7 @@ import { launch } from '@web/dev/browser';
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
 const WORKER = read('../../Egregore.Hosts.Server/offline.js');
 const RULES = '_egregore/host/rules.dll';
-const FILES = ['index.html', 'offline.js', RULES, 'music.ogg', '_egregore/game.json'];
+const FILES = ['index.html', 'main.js', 'offline.js', RULES, 'music.ogg', '_egregore/game.json'];
 
 let browser: Browser;
 let script: string;
@@ -22,6 +22,8 @@ let isReachable: (file: string) => boolean;
 
 function contentOf(file: string): string {
   if (file === 'offline.js') return script;
+  if (file === 'index.html') return `${release}<script type="module" src="main.js"></script>`;
+  if (file === 'main.js') return `window.release = ${release};`;
   if (file === '_egregore/game.json') return JSON.stringify({ hash: `${release}`, hosts: {} });
   if (file !== 'egregore-offline.js') return `${release}`;
   return `const BUILD = '${release}', VERSION = BUILD, FILES = ${JSON.stringify(FILES)};\n${WORKER}`;
@@ -51,7 +53,8 @@ beforeEach(async () => {
     const file = request.url!.slice(1) || 'index.html';
     if (!isReachable(file)) return void response.destroy();
     response.setHeader('content-type', file.endsWith('.js') ? 'text/javascript' : 'text/html');
-    response.setHeader('cache-control', 'no-store').end(contentOf(file));
+    // As many static hosts do.
+    response.setHeader('cache-control', 'max-age=600').end(contentOf(file));
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   root = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
@@ -74,6 +77,13 @@ it('stores a new release before that may change a save', async () => {
   isReachable = () => false;
   expect(await visit()).toEqual(['2', '2']);
   expect([await mayWrite(1), await mayWrite(2)]).toEqual([false, true]);
+});
+
+it('gives a new page no script that an earlier page has loaded', async () => {
+  await visit();
+  release = 2;
+  await visit();
+  expect(await page.evaluate('window.release')).toBe(2);
 });
 
 it('stays with the old release if the new one cannot be stored', async () => {
