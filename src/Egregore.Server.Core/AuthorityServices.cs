@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Egregore.Server.Core.Effects;
+using Egregore.Server.Core.Faults;
 using Egregore.Server.Core.Identity;
 using Egregore.Server.Core.Immunity;
 using Egregore.Server.Core.Links;
@@ -60,6 +61,8 @@ internal sealed record AuthorityServices(
     public ActivityBuffer Activity { get; } = new();
 
     public OperatorSanctions Sanctions { get; } = new();
+
+    public AcceptedLosses AcceptedLosses { get; } = new();
 
     public AddressBudgets Budgets { get; } = new(Options, Slots, Time);
 

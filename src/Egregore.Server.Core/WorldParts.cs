@@ -501,7 +501,10 @@ internal sealed class WorldParts
             LoopCatchUpMsMax = Math.Max(new TransactorOptions().LoopCatchUpMsMax, 2_000 / Settings.Options.TickRateHz),
             RandomSecret = services.Random.NextBytes(32),
         };
-        var world = setup.Shared is var (data, key) ? data.OpenWorld(key, setup.Store, Open) : Open(null);
+        // A player's device has neither an operator nor a backup.
+        var acceptsLoss =
+            services.IsHostedByPlayer || services.AcceptedLosses.TryTake(Settings.RoomName, services.Time.NowMs());
+        var world = setup.Shared is var (data, key) ? data.OpenWorld(key, setup.Store, Open) : Open(new());
         var transactor = world.Transactor;
         if (world.Damage is { } damage)
             Log.LogDamage(damage.ToString(), transactor.Transaction, world.SetAside ?? "");
@@ -514,8 +517,8 @@ internal sealed class WorldParts
         transactor.Journal.RecordsAllCalls = services.IsHostedByPlayer && Settings.IsRollback;
         return transactor;
 
-        RecoveredWorld Open(RecoveryOptions? recovery) =>
-            WorldRecovery.Open(setup.Definition, setup.Store, output, options, recovery);
+        RecoveredWorld Open(RecoveryOptions recovery) =>
+            WorldRecovery.Open(setup.Definition, setup.Store, output, options, recovery with { AcceptsLoss = acceptsLoss });
     }
 
     /// <summary>Gives reducers their <c>ctx.Log</c>.</summary>

@@ -244,7 +244,7 @@ public sealed class EgregoreServer : IAsyncDisposable
             ProbePorts(options, inherited: []);
         else
             services.GetRequiredService<SharedTablesService>().JoinSharing();
-        services.GetRequiredService<WorldSupervisor>();
+        services.GetRequiredService<MainWorld>().TryOpen();
     }
 
     /// <summary>Lets <c>systemctl start</c> wait for the server, and fail if it is refused. See sd_notify(3).</summary>

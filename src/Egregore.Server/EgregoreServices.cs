@@ -171,6 +171,7 @@ public static class EgregoreServices
             s.GetService<INodes>() is { } nodes ? new SharedRooms(nodes, s.GetRequiredService<GameRooms>()) : null!
         );
         services.TryAddSingleton<WorldCalls>();
+        services.TryAddSingleton<ClosedWorlds>();
         services.TryAddSingleton<JsonReducers>();
         services.TryAddSingleton<RoomLookup>();
         services.TryAddSingleton<MainWorldRedirect>();
@@ -289,9 +290,9 @@ public static class EgregoreServices
         RoomApi.Map(app, api);
         MatchApi.Map(api);
         SaveApi.Map(api);
-        var (reads, actions) = ConsoleRequests.MapGroups(api);
+        var (reads, actions, repairs) = ConsoleRequests.MapGroups(api);
         ConsoleApi.Map(reads, actions);
-        ConsoleRoomApi.Map(reads, actions);
+        ConsoleRoomApi.Map(reads, actions, repairs);
         ConsolePlayerApi.Map(reads, actions);
         HealthApi.Map(app);
         WhereApi.Map(app);

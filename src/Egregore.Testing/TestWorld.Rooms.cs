@@ -32,12 +32,14 @@ public partial class TestWorld
     public void Skip(TimeSpan time)
     {
         var endUs = Deadline(time.TotalSeconds);
-        TestPlayer[] away = [.. Players.Where(player => !player.IsOffline)];
-        Array.ForEach(away, player => player.IsOffline = true);
+        List<TestPlayer> away = [];
         try
         {
             while (Clock.NowUs < endUs)
             {
+                // A search may end in a join meanwhile.
+                away.AddRange(Players.Where(player => !player.IsOffline));
+                away.ForEach(player => player.IsOffline = true);
                 RunUntil(Math.Min(endUs, Clock.NowUs + BetweenJumpsUs), until: null);
                 var leftMs = (endUs - BetweenJumpsUs - Clock.NowUs) / 1_000;
                 var idleMs = Math.Min(leftMs, Server?.NextDueMs() - JumpEarlyMs - NowMs ?? leftMs);
@@ -46,11 +48,11 @@ public partial class TestWorld
         }
         finally
         {
-            Array.ForEach(away, player => player.IsOffline = false);
+            away.ForEach(player => player.IsOffline = false);
         }
 
         if (Server is not null)
-            Run(TimeoutSeconds, () => Array.TrueForAll(away, player => player.HasJoinedOrIsRefused));
+            Run(TimeoutSeconds, () => away.TrueForAll(player => player.Client.HasEnded || player.HasJoinedOrIsRefused));
     }
 
     /// <summary>Whether the server stores a room, awake or asleep.</summary>

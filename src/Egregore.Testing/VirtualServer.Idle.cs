@@ -8,8 +8,8 @@ internal sealed partial class VirtualServer
     /// <summary>A faster loop would keep the clock from ever jumping.</summary>
     private const int AwaitedLoopMsMin = 60_000;
 
-    /// <summary>An empty room that is awake is looked at this often, so that it falls asleep in time.</summary>
-    private const int AwakeStepMs = 10_000;
+    /// <summary>An empty room that is awake is looked at after this time, and ever less often if it stays so.</summary>
+    private const int AwakeStepMsMin = 10_000;
 
     /// <summary>When something has to happen next, apart from ticks and fast loops; null if nothing does.</summary>
     public long? NextDueMs()
@@ -21,7 +21,9 @@ internal sealed partial class VirtualServer
         return Running
             .Select(world => world.NextDueMs(AwaitedLoopMsMin))
             .Append(_store.NextDueMs(Life.Held) - RoomPolicy.WakeEarlyMs)
-            .Append(held.Length > 0 ? nowMs + AwakeStepMs : null)
+            .Concat(held.Select(room => (long?)nowMs + Math.Max(AwakeStepMsMin, nowMs - QuietSinceMs(room))))
             .Min();
+
+        static long QuietSinceMs(Room room) => Math.Max(room.WokeMs, room.World!.Status.VisitedMs);
     }
 }

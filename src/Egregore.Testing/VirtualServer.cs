@@ -86,7 +86,16 @@ internal sealed partial class VirtualServer : IZoneTransport, IRoomHost
         Services.Datagrams.Draining += _ => Port.Drain();
         _store = new VirtualRooms(test);
         Life = new RoomLife(this, _store, options, test.Clock, test.Logger);
-        World("");
+        try
+        {
+            World("");
+        }
+        catch
+        {
+            Kill();
+            throw;
+        }
+
         foreach (var room in test.Stored.Where(name => name.Length > 0))
             _store.Find(room);
         After(0, Sweep);

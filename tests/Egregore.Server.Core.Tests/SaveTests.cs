@@ -182,7 +182,7 @@ public sealed partial class SaveTests
     {
         var world = new TestWorld<Cellar>(options: new() { Server = new() { Shared = new() { SavesMiBMax = 1 } } });
         var players = Enumerable.Range(0, 6).Select(i => world.Join($"Eve {i}", "a")).ToArray();
-        players[0].Call(Cellar.Calls.Fill(86, 1_000));
+        players[0].Call(Cellar.Calls.Fill(85, 1_000));
         for (var i = 0; i < 10; i++)
             players[i / 2].Call(Cellar.Calls.Save(i % 2, ""));
         AssertIsFull();

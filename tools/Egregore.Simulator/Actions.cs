@@ -34,6 +34,9 @@ internal static class Actions
             Fault(3, "kill after writes", turn => turn.Machine.KillAfter(turn.Number(1, 4))),
             Fault(1, "stop and start", turn => turn.Machine.Restart(kill: false, turn.Number(0, 4))),
             Fault(1, "deploy", turn => turn.Machine.Restart(turn.Flip(), downSeconds: 1, isDeploy: true)),
+            Fault(1, "damage a journal", turn => turn.Machine.Damage(turn.Random)),
+            Fault(3, "stay down for", turn => turn.Machine.StayDown(turn.Duration(TimeSpan.FromHours(2))), Features.Months),
+            Fault(2, "let time pass", turn => turn.Stage.Skip(turn.Duration(TimeSpan.FromDays(300))), Features.Months),
             Fault(1, "fill the disk", turn => turn.Stage.World.IsDiskFull = true),
             Fault(1, "fail some writes", turn => turn.Machine.FailingWritesPercent = turn.Number(1, 50)),
             Fault(2, "fail over after writes", turn => turn.Machine.WritesUntilFailover = turn.Number(1, 8)),
@@ -82,6 +85,7 @@ internal static class Actions
     private static ScriptAction[] Operations() =>
         [
             Fault(2, "operator: call", turn => turn.Operator.Call(turn.Room(), repeatMs: turn.Number(0, 3_000))),
+            Fault(1, "operator: end a room", turn => turn.Operator.EndRoom(turn.Room()), Features.Months),
             Fault(1, "operator: dry run", turn => turn.Operator.PreviewOtherRelease()),
             Fault(1, "operator: ban or mute", turn =>
                 turn.Operator.Sanction(turn.Player(), turn.Flip(), turn.Number(0, 2))
@@ -202,6 +206,10 @@ internal static class Actions
             Call(3, (turn, token) => Bank.Calls.Promise(token, turn.Number(0, 3_000)), Features.SharedTables),
             Call(3, (turn, token) => Bank.Calls.Boast(token, turn.Number(-5, 5)), Features.SharedTables),
             Call(3, (turn, token) => Referee.Calls.Rule(token, turn.Number(0, 11)), Features.Rooms),
+            Call(8, (turn, token) => Seasons.Calls.Wage(token, turn.Number(1, 30)), Features.Months),
+            Call(3, (turn, token) => Seasons.Calls.Preserve(token, turn.Number(0, 3) > 0), Features.Months),
+            Call(8, (turn, token) => Seasons.Calls.Climb(token, turn.Number(2, 6), Delay(turn), turn.Flip()), Features.Months),
+            Call(3, (turn, token) => Seasons.Calls.Appoint(token, Delay(turn)), Features.Months),
             Call(2, (_, token) => Robots.Calls.Hire(token), Features.Bots),
             Call(2, (turn, token) => Robots.Calls.Fire(token, turn.Player()), Features.Bots),
             Call(3, (turn, token) => Crates.Calls.Toss(token, turn.Place()), Features.Physics),
@@ -246,6 +254,8 @@ internal static class Actions
             },
             needs
         );
+
+    private static long Delay(Turn turn) => (long)turn.Duration(TimeSpan.FromDays(5)).TotalMilliseconds;
 
     private static void Join(Turn turn, string room)
     {

@@ -15,6 +15,12 @@ internal enum Property
     /// <summary>What is scheduled runs once, where its rows are.</summary>
     Timers,
 
+    /// <summary>A session's calls run in their order, and so do timers. Nothing runs after a room's end.</summary>
+    Order,
+
+    /// <summary>What has to be refused does not run: in a closed room, for a spectator, or for a client.</summary>
+    Refusal,
+
     /// <summary>No secret reaches the wrong client.</summary>
     Secrecy,
 

@@ -65,6 +65,9 @@ internal enum Features : long
 
     /// <summary>Another region writes the same shared rows.</summary>
     Regions = 1L << 34,
+
+    /// <summary>Days pass. Rooms hold stakes and long timers, and they sleep, expire or are ended.</summary>
+    Months = 1L << 35,
 }
 
 /// <summary>Which features a game can combine.</summary>
@@ -80,7 +83,7 @@ internal static class Matrix
                     feature switch
                     {
                         Features.Motion => 92,
-                        Features.Rooms or Features.Replays or Features.DelayedSpectators => 70,
+                        Features.Rooms or Features.Months or Features.Replays or Features.DelayedSpectators => 70,
                         Features.Rollback or Features.ControlledRows or Features.ClickToMove => 30,
                         Features.Physics or Features.Npcs or Features.TightBudgets or Features.LargeRooms => 25,
                         Features.Effects or Features.Accounts or Features.WorldModules => 30,
@@ -115,6 +118,7 @@ internal static class Matrix
         (Features.AutoKeys, Features.None, Features.Zones),
         (Features.Crowds, Features.Motion, Features.Rollback),
         (Features.Regions, Features.SharedTables, Features.None),
+        (Features.Months, Features.Rooms | Features.SharedTables, Features.None),
         (Features.Npcs, Features.Motion, Features.ControlledRows | Features.ClickToMove),
     ];
 

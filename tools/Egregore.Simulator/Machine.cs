@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore.Server;
 using Egregore.Server.Core;
 using Egregore.Server.Core.Zones;
@@ -103,6 +104,46 @@ internal sealed class Machine
         World.Advance(downSeconds);
         _release = isDeploy ? 2 : _release;
         World.StartServer();
+        OnStarted();
+    }
+
+    /// <summary>Kills the server, and leaves it down for minutes or hours.</summary>
+    public void StayDown(TimeSpan time)
+    {
+        World.StopServer(kill: true);
+        RepairDisk();
+        World.Skip(time);
+        World.StartServer();
+        OnStarted();
+    }
+
+    /// <summary>
+    /// Flips a bit in a stored group while the server is down, and starts it. If the world stays closed, as it must,
+    /// the operator restores the journal.
+    /// </summary>
+    public void Damage(DeterministicRandom random)
+    {
+        World.StopServer(kill: random.Chance(1, 2));
+        RepairDisk();
+        var name = random.Pick(World.Stored);
+        var journal = World.Journal(name);
+        StoredGroup[] groups = journal.Snapshots() is [var newest, ..] ? [.. journal.ReadGroups(newest)] : [];
+        var bytes = groups is [] ? new byte[1] : MemoryMarshal.AsMemory(random.Pick(groups).Bytes);
+        var at = random.Next(bytes.Length);
+        bytes.Span[at] ^= 1;
+        try
+        {
+            World.StartServer();
+            World.World(name);
+        }
+        catch (JournalStoreException e) when (e.Loss is not null)
+        {
+            _log.Count("worlds closed by damage");
+        }
+
+        bytes.Span[at] ^= 1;
+        if (World.Server is null)
+            World.StartServer();
         OnStarted();
     }
 

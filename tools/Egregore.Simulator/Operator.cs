@@ -12,6 +12,8 @@ namespace Egregore.Simulator;
 /// <summary>Runs the server: it calls reducers, sanctions players, manages accounts, and prepares deploys.</summary>
 internal sealed class Operator(TestWorld world, Ledger ledger, RunLog log)
 {
+    public const string RetryName = "retry_effects";
+
     private const int IdempotencyKeysMax = 100;
 
     private readonly HashSet<PeerId> _signedIn = [];
@@ -49,10 +51,16 @@ internal sealed class Operator(TestWorld world, Ledger ledger, RunLog log)
         }
     }
 
+    public void EndRoom(string room)
+    {
+        if (room.Length > 0 && world.HasRoom(room))
+            world.Server!.TryOpen(room)?.Requests.Call(RoomEnds.ByOperator(Mischief.Reason), _ => { });
+    }
+
     public void RetryEffects()
     {
-        var call = new ReducerCall("retry_effects", ReducerDefinition.NoArguments.ToArray());
-        foreach (var running in world.Server!.Running.Where(one => one.Parts.Effects?.FailedCount > 0))
+        var call = new ReducerCall(RetryName, ReducerDefinition.NoArguments.ToArray());
+        foreach (var running in world.Server!.Running.Where(one => one.Parts.Effects?.FailedCount > 0).ToArray())
             running.Requests.Call(call, _ => log.Count("retries of failed effects"));
     }
 

@@ -10,6 +10,9 @@ internal sealed class Run
     private const double SettleSecondsMax = 70;
     private const double CheckEverySeconds = 0.25;
 
+    // Longer than any series of timers, and than a room is stored after that.
+    private const int LastDays = 200;
+
     private readonly Stage _stage;
     private readonly RunLog _log;
 
@@ -49,7 +52,7 @@ internal sealed class Run
 
     private void Finish()
     {
-        var server = new ServerRows(_stage.World);
+        var server = new ServerRows(_stage.World, _stage.EndedRooms);
         var agreement = new AgreementChecker(_stage.World, _stage.Features, _stage.Operator, server);
         _log.Tell("(the faults stop)");
         _stage.EndFaults();
@@ -72,10 +75,21 @@ internal sealed class Run
         _log.Fail(_stage.Ledger.Check(server) ?? ArchiveChecker.Check(server) ?? server.FindDistantZone());
         if (_log.Failure is not null)
             return;
+        if (_stage.Features.Has(Features.Months))
+            PassMonths(server);
         _log.Tell("(the last kill)");
         var before = server.DurableRows();
         _stage.Machine.Restart(kill: true, downSeconds: 0);
         _log.Fail(ReplayChecker.CheckRecovery(before, server) ?? ReplayChecker.CheckJournals(_stage.World));
+    }
+
+    private void PassMonths(ServerRows server)
+    {
+        _log.Tell("(months pass)");
+        _stage.Skip(TimeSpan.FromDays(LastDays));
+        _log.Fail(TimerChecker.CheckLongTimers(server));
+        Eventually(() => server.FindPlayerInTransit() ?? server.FindUnstoredTransaction());
+        _log.Fail(_stage.Ledger.Check(server));
     }
 
     /// <summary>A player whose key is taken in both zones has to wait, so the game gives that key up.</summary>

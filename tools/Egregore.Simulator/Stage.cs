@@ -10,6 +10,7 @@ internal sealed class Stage
     public const int DeviceCount = 8;
 
     private const int HonestKeys = 4;
+    private const int SettleSeconds = 9;
     private const int ExtraCount = 17;
     private const string HostileAddress = "198.19.0.1";
 
@@ -20,6 +21,7 @@ internal sealed class Stage
         Ledger = new Ledger(log);
         Courier = new Courier(seed, Ledger, log);
         Machine = new Machine(seed, features, Courier, log);
+        EndedRooms = new EndedRooms(World, log);
         Operator = new Operator(World, Ledger, log);
         var extras = features.Has(Features.LargeRooms) ? ExtraCount : 0;
         var limits = new LimitChecker(Machine, DeviceCount + extras, log);
@@ -55,6 +57,8 @@ internal sealed class Stage
 
     public Ledger Ledger { get; }
 
+    public EndedRooms EndedRooms { get; }
+
     /// <summary>Those that steps choose from.</summary>
     public IReadOnlyList<Device> Devices { get; }
 
@@ -79,6 +83,18 @@ internal sealed class Stage
         }
 
         CountCrossings();
+    }
+
+    /// <summary>Lets a long time pass without players, attackers or faults.</summary>
+    public void Skip(TimeSpan time)
+    {
+        Machine.Repair();
+        Courier.FailuresPercent = 0;
+        // Floods and searches end within this time.
+        World.Advance(SettleSeconds);
+        foreach (var device in HostileDevices)
+            device.Break();
+        World.Skip(time);
     }
 
     /// <summary>Repairs the machine and all lines. Attackers go away, and players stand still.</summary>

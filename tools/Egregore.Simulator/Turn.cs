@@ -18,6 +18,10 @@ internal sealed record Turn(Stage Stage, Device Device, DeterministicRandom Rand
 
     public int Number(int min, int max) => Note(Random.Next(min, max + 1));
 
+    /// <summary>A time from a second to a limit. Each order of magnitude is as likely as the others.</summary>
+    public TimeSpan Duration(TimeSpan max) =>
+        Note(TimeSpan.FromSeconds(Math.Round(Math.Pow(max.TotalSeconds, Random.Next(1_001) / 1_000.0))));
+
     /// <summary>The step's device, for a step that does not tell its name by itself.</summary>
     public Device Actor()
     {

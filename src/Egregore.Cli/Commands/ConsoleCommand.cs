@@ -76,6 +76,10 @@ internal sealed class ConsoleCommand : Command
 
             if (list != "" && Cell(root, "silent") is not "" and var silent)
                 result.InvocationConfiguration.Error.WriteLine($"warning: no answer from {silent}");
+            if (At(root, "closed") is not { ValueKind: JsonValueKind.Array } closed)
+                return;
+            foreach (var world in closed.EnumerateArray())
+                result.InvocationConfiguration.Output.WriteLine($"\n{Cell(world, "room")}: {Cell(world, "problem")}");
         });
     }
 

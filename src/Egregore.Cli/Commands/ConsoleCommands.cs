@@ -6,7 +6,7 @@ namespace Egregore.Cli.Commands;
 /// <summary>The console's pages and actions as commands.</summary>
 internal static class ConsoleCommands
 {
-    public static Command[] All() => [Status(), History(), Rooms(), Players(), Announce(), Drain(), Audit()];
+    public static Command[] All() => [Status(), AcceptLoss(), History(), Rooms(), Players(), Announce(), Drain(), Audit()];
 
     private static ConsoleCommand Status() =>
         new ConsoleCommand("status", "Show the load and the version of each node of a running server").Lists(
@@ -21,6 +21,24 @@ internal static class ConsoleCommands
             ("STATE", "state"),
             ("NODE", "url")
         );
+
+    private static ConsoleCommand AcceptLoss()
+    {
+        var world = new Argument<string>("world")
+        {
+            Description = "The room or zone, as 'status' names it",
+            DefaultValueFactory = _ => HostedWorlds.Main,
+        };
+        const string Description = "Open a closed world without the transactions that its damaged journal has lost";
+        return new ConsoleCommand("accept-loss", Description, world) { Role = "host" }.Sends(
+            HttpMethod.Post,
+            result => $"console/rooms/{Escape(result.GetValue(world))}/accept-loss",
+            print: (result, _) =>
+                result.InvocationConfiguration.Output.WriteLine(
+                    $"{result.GetValue(world)} is open again. Shared rows keep what the lost transactions did to them."
+                )
+        );
+    }
 
     private static ConsoleCommand Drain()
     {
@@ -102,7 +120,7 @@ internal static class ConsoleCommands
                 HttpMethod.Post,
                 At("/wake")
             ),
-            new ConsoleCommand("close", "Disconnect a room's players, and delete it", room, reason).Sends(
+            new ConsoleCommand("close", "Disconnect a room's players, end it, and delete it", room, reason).Sends(
                 HttpMethod.Post,
                 At("/close"),
                 result => new { reason = result.GetValue(reason) }

@@ -40,6 +40,9 @@ internal sealed partial class Room(
 
     public string Name => name;
 
+    /// <summary>When it woke last.</summary>
+    public long WokeMs => Volatile.Read(ref _wokeMs);
+
     /// <summary>Whether its world runs or restarts.</summary>
     public bool IsAwake => !_isStopping && _supervisor is { HasEnded: false };
 

@@ -51,8 +51,8 @@ internal sealed partial class RoomLife(
         store.Troubled.Count switch
         {
             0 => _quota.Warning,
-            1 => "a room or zone cannot open or end; the console names it",
-            _ => "several rooms or zones cannot open or end; the console names them",
+            1 => "a world cannot open or end; the console names it",
+            _ => "several worlds cannot open or end; the console names them",
         };
 
     /// <summary>A room that this process has; null if it sleeps, or does not exist.</summary>

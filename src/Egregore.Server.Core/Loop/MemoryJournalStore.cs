@@ -41,7 +41,13 @@ internal sealed class MemoryJournalStore(Func<bool> isFull, Action<Action> perfo
 
     public IEnumerable<ReadOnlyMemory<byte>> ReadSnapshot(ulong snapshot) => _parts[snapshot];
 
-    public string SetAside() => throw new InvalidOperationException("A journal in memory cannot be damaged.");
+    public string SetAside()
+    {
+        _groups.Clear();
+        _parts.Clear();
+        _complete.Clear();
+        return "(a journal in memory keeps no copy)";
+    }
 
     public void Dispose() { }
 

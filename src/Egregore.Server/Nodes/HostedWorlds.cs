@@ -86,10 +86,10 @@ public sealed partial class HostedWorlds
     {
         if (IsStopping || _drain.IsDraining)
             throw new InvalidOperationException("this node is stopping");
-        if (world == Main)
-            _main.Start();
-        else
+        if (world != Main)
             _rooms.Start(world);
+        else if (!_main.TryStart())
+            throw new InvalidOperationException("the main world is closed; the console says why");
     }
 
     /// <summary>Whether it runs or restarts here. A room falls asleep when nobody is in it.</summary>

@@ -109,6 +109,7 @@ public sealed class NodeAgent
             (NodeOperation.Locate, _) => Locate(worlds, request.Players),
             (NodeOperation.Kick, _) => await KickAsync(worlds, request.Player!, request.Text),
             (NodeOperation.RefreshSanctions, _) => await RefreshSanctionsAsync(),
+            (NodeOperation.AcceptLoss, _) => AcceptLoss(request.Room!),
             (_, null) => null,
             (NodeOperation.Announce, _) => Announce(worlds, request.Text),
             (NodeOperation.Room, var world) => await _inspector.DescribeAsync(world, Summarize(world), request.Player),
@@ -119,6 +120,12 @@ public sealed class NodeAgent
             ),
             _ => null,
         };
+    }
+
+    private bool AcceptLoss(string world)
+    {
+        _shared.AcceptedLosses.Add(world, _shared.Time.NowMs());
+        return true;
     }
 
     private static PlayerLocation[] Locate(WorldAuthority[] worlds, string[] players) =>

@@ -16,6 +16,7 @@ internal enum NodeOperation
     Kick,
     Announce,
     RefreshSanctions,
+    AcceptLoss,
 }
 
 /// <summary>A request to every node. One that does not run the room, or has nothing to say, answers null.</summary>

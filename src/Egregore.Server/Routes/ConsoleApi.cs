@@ -25,11 +25,13 @@ internal sealed record OperatorInfo(string Name, IReadOnlyList<string> Roles, st
 /// <param name="Rooms">Rooms and zones that run.</param>
 /// <param name="Nodes">Each node's part.</param>
 /// <param name="Silent">The nodes that have not answered, and are missing from these numbers.</param>
+/// <param name="Closed">The first 200 worlds that cannot open or end.</param>
 internal sealed record Overview(
     WorldLoad Total,
     int Rooms,
     IReadOnlyList<NodeLoad> Nodes,
-    IReadOnlyList<string> Silent
+    IReadOnlyList<string> Silent,
+    IReadOnlyList<ClosedWorld> Closed
 );
 
 /// <summary>An announcement.</summary>
@@ -80,14 +82,15 @@ internal static class ConsoleApi
         };
     }
 
-    private static async Task<Overview> OverviewAsync(NodeRequests nodes)
+    private static async Task<Overview> OverviewAsync(NodeRequests nodes, ClosedWorlds closed)
     {
         var (loads, silent) = await nodes.AskAsync<NodeLoad>(new(NodeOperation.Load));
         return new Overview(
             WorldLoad.Sum(loads.Select(node => node.Load)),
             loads.Sum(node => node.Rooms),
             loads,
-            silent
+            silent,
+            closed.List()
         );
     }
 

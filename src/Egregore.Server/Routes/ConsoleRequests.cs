@@ -27,15 +27,17 @@ internal static class ConsoleRequests
     /// <summary>The cost of a request that goes through all rooms, or reads the database.</summary>
     public const int QueryCost = 30;
 
-    /// <summary>The groups below <c>/api/console</c>, for auditors and for moderators.</summary>
-    public static (RouteGroupBuilder Reads, RouteGroupBuilder Actions) MapGroups(RouteGroupBuilder api)
+    /// <summary>The groups below <c>/api/console</c>, for auditors, moderators and hosts.</summary>
+    public static (RouteGroupBuilder Reads, RouteGroupBuilder Actions, RouteGroupBuilder Repairs) MapGroups(RouteGroupBuilder api)
     {
         var console = api.MapGroup("/console").WithTags("console").AddEndpointFilter(AnswerRefusalsAsync);
         var reads = console.MapGroup("");
         reads.RequireApiKey(ApiRoles.Auditor);
         var actions = console.MapGroup("");
         actions.RequireApiKey(ApiRoles.Moderator);
-        return (reads, actions);
+        var repairs = console.MapGroup("");
+        repairs.RequireApiKey(ApiRoles.Host);
+        return (reads, actions, repairs);
     }
 
     public static ConsoleRefusalException Bad(string text) => new(StatusCodes.Status400BadRequest, text);

@@ -32,7 +32,7 @@ internal static class ConsoleRoomApi
         ["suspects"] = room => room.Suspects,
     };
 
-    public static void Map(RouteGroupBuilder reads, RouteGroupBuilder actions)
+    public static void Map(RouteGroupBuilder reads, RouteGroupBuilder actions, RouteGroupBuilder repairs)
     {
         reads
             .MapGet("/rooms", ListAsync)
@@ -68,6 +68,10 @@ internal static class ConsoleRoomApi
             .MapPost("/rooms/{room}/close", CloseAsync)
             .WithCost(RoomLookup.WakeCost)
             .WithSummary("Disconnects a room's players, runs OnRoomEnd, and deletes it with its rows");
+        repairs
+            .MapPost("/rooms/{room}/accept-loss", AcceptLossAsync)
+            .WithCost(RoomLookup.WakeCost)
+            .WithSummary("Opens a closed world without the transactions that its journal has lost");
     }
 
     private static async Task<T> AskAsync<T>(NodeRequests nodes, NodeRequest request)
@@ -134,6 +138,15 @@ internal static class ConsoleRoomApi
         return outcome.Code == RefusalCode.None
             ? TypedResults.NoContent()
             : throw new InvalidOperationException($"The room is not closed: {outcome.Text}");
+    }
+
+    private static async Task<ClosedWorld> AcceptLossAsync(string room, HttpContext context, ClosedWorlds closed)
+    {
+        var name = NameOf(room);
+        var world = closed.List().FirstOrDefault(one => one.Room == name) ?? throw Missing($"{name} is not closed.");
+        context.Audit(world.Problem);
+        await closed.AcceptLossAsync(name);
+        return world;
     }
 
     private static string RoomOf(string room) =>

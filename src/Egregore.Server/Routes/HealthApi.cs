@@ -44,6 +44,8 @@ internal static class HealthApi
     {
         if (drain.IsDraining)
             return "draining";
+        if (main.Problem is { } problem)
+            return $"the main world is closed: {problem}";
         var statistics = main.World?.Parts.Statistics;
         // The main world is restarting, or another node runs it. This node serves players of other worlds.
         if (statistics is null && (main.IsHere || !main.IsAlone))

@@ -80,6 +80,9 @@ public sealed class SqliteJournalStore : IJournalStore
     }
 
     /// <inheritdoc/>
+    public ulong LastAppended => _lastGroup;
+
+    /// <inheritdoc/>
     public void Append(ulong group, ReadOnlySpan<byte> bytes)
     {
         var connection = Connection();

@@ -13,6 +13,11 @@ namespace Egregore.World.Journal;
 public interface IJournalStore : IDisposable
 {
     /// <summary>
+    /// The last group that was appended, from a record outside the journal. It may be too low; 0 if there is none.
+    /// </summary>
+    ulong LastAppended => 0;
+
+    /// <summary>
     /// Appends a group; on return it survives a power cut. Group numbers increase by one; a group left over from a
     /// failed append of the same number is replaced.
     /// </summary>
@@ -81,6 +86,20 @@ public sealed class JournalStoreException : Exception
         Damaged = damaged;
         Full = full;
     }
+
+    /// <summary>For a world that stays closed, because its journal has lost transactions.</summary>
+    public JournalStoreException(JournalDamage damage, JournalLoss loss)
+        : base(
+            $"{damage} So {loss}, and the world stays closed. Restore a backup, or go on without them with: "
+                + "egregore accept-loss"
+        )
+    {
+        Damaged = true;
+        Loss = loss;
+    }
+
+    /// <summary>What keeps a world closed until an operator restores it or accepts the loss; otherwise null.</summary>
+    public JournalLoss? Loss { get; }
 
     /// <summary>Whether the stored bytes are corrupt.</summary>
     public bool Damaged { get; }

@@ -13,6 +13,11 @@ public sealed record RecoveryOptions
     public bool DropRemovedTables { get; init; }
 
     /// <summary>
+    /// Lets a journal that has lost transactions go on from its last intact one. By default, it does not open.
+    /// </summary>
+    public bool AcceptsLoss { get; init; }
+
+    /// <summary>
     /// The records that the world has committed with shared rows. Any that its own journal lacks are added to it.
     /// </summary>
     internal IReadOnlyList<PendingRecords> Pending { get; init; } = [];
@@ -42,7 +47,8 @@ public sealed record RecoveredWorld(
 
 /// <summary>
 /// Opens a world from its journal: it loads the newest intact snapshot and applies all later changes, without running
-/// the game's code. A damaged journal is recovered up to its last intact transaction, and its file is set aside.
+/// the game's code. A journal that has lost transactions does not open, unless that loss is accepted. A damaged one
+/// that opens is set aside, and continues in a new file.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class WorldRecovery
@@ -92,7 +98,9 @@ public static class WorldRecovery
 
     /// <summary>Opens a world, or begins a new one in an empty store.</summary>
     /// <exception cref="SchemaRefusedException">A step of the schema plan cannot be applied.</exception>
-    /// <exception cref="JournalStoreException">The store cannot be used, or nothing in it can be read.</exception>
+    /// <exception cref="JournalStoreException">
+    /// The store cannot be used, nothing in it can be read, or it has a <see cref="JournalStoreException.Loss"/>.
+    /// </exception>
     public static RecoveredWorld Open(
         WorldDefinition definition,
         IJournalStore store,
@@ -106,6 +114,10 @@ public static class WorldRecovery
         definition = definition.ForServer();
         var loading = new Loading(definition, store, recovery);
         loading.Run();
+        if (loading.Loss is { } loss && !recovery.AcceptsLoss)
+        {
+            throw new JournalStoreException(loading.Damage!, loss);
+        }
         if (loading.Plan.IsRefused)
         {
             throw loading.Plan.ToException("its world");
@@ -166,6 +178,10 @@ public static class WorldRecovery
     {
         private bool _stopped;
 
+        // The last group that the journal is known to have had, and the records that were read from a damaged one.
+        private ulong _lastGroup;
+        private int _recordsKept;
+
         // The first header that could be read. If the rest of its snapshot is damaged, it still describes later groups.
         private StoredSnapshotHeader? _schemas;
         private WorldMigration? _migration;
@@ -181,6 +197,9 @@ public static class WorldRecovery
         public bool NeedsMigration => _migration?.IsNeeded == true;
 
         public JournalDamage? Damage { get; private set; }
+
+        /// <summary>What the journal has acknowledged and cannot supply; null if that is nothing.</summary>
+        public JournalLoss? Loss { get; private set; }
 
         public ulong Snapshot { get; private set; }
 
@@ -213,6 +232,7 @@ public static class WorldRecovery
                 }
             }
             ApplyGroups();
+            CheckEnd();
             AppendPending();
             if (!FromOldest)
             {
@@ -231,7 +251,7 @@ public static class WorldRecovery
         private void AppendPending()
         {
             // A journal that has lost groups has nothing for these records to follow.
-            if (Damage is not null || recovery.Pending.Count == 0 || recovery.Pending[0].Group > Position.NextGroup + 1)
+            if (Loss is not null || recovery.Pending.Count == 0)
             {
                 return;
             }
@@ -243,7 +263,9 @@ public static class WorldRecovery
             if (!group.IsEmpty)
             {
                 group.Complete(Position.NextGroup, Position.Head);
-                store.Append(group.Number, group.Bytes.Span);
+                // A damaged journal is replaced by a snapshot, which then has these records.
+                if (Damage is null)
+                    store.Append(group.Number, group.Bytes.Span);
                 ApplyGroup(new StoredGroup(group.Number, group.Bytes));
             }
         }
@@ -264,7 +286,22 @@ public static class WorldRecovery
             catch (JournalStoreException exception) when (exception.Damaged)
             {
                 Damage = new JournalDamage(Position.NextGroup, Position.Transaction + 1, -1, exception.Message);
+                // Only the store's own count can show that the damage is in no group.
+                _stopped = store.LastAppended == 0;
             }
+        }
+
+        /// <summary>Compares the end of what was read with everything else that shows how far the journal went.</summary>
+        private void CheckEnd()
+        {
+            // The shared tables may be one group ahead of the one that was being written.
+            var sharedGroup = recovery.Pending is [{ Group: > 2 and var group }, ..] ? group - 2 : 0;
+            _lastGroup = Math.Max(_lastGroup, Math.Max(store.LastAppended, sharedGroup));
+            if (!_stopped && Position.NextGroup > _lastGroup)
+                return;
+            if (Damage is not { Transaction: > 0 })
+                Stop(new(Position.NextGroup, Position.Transaction + 1, -1, $"it ends there, but had {_lastGroup} groups"));
+            Loss = JournalLoss.Count(store, Position.NextGroup, _recordsKept, _lastGroup);
         }
 
         private void LoadSnapshot()
@@ -283,6 +320,7 @@ public static class WorldRecovery
                     exception
                 );
             }
+            _lastGroup = numbers is [> 0 and var newest, ..] ? newest - 1 : 0;
             foreach (var number in FromOldest ? numbers.Reverse() : numbers)
             {
                 string? problem;
@@ -344,6 +382,7 @@ public static class WorldRecovery
                 Position.Transaction + 1,
                 Position.Head
             );
+            var first = Transactions;
             while (reader.MoveNext())
             {
                 var record = reader.Current;
@@ -355,6 +394,7 @@ public static class WorldRecovery
             }
             if (reader.Damage is not null)
             {
+                _recordsKept = (int)(Transactions - first);
                 Stop(reader.Damage);
                 return;
             }

@@ -37,7 +37,7 @@ public sealed class DamageTests
             using var store = journal.Store();
             try
             {
-                var world = WorldRecovery.Open(journal.Definition, store, new NullOutput());
+                var world = WorldRecovery.Open(journal.Definition, store, recovery: new() { AcceptsLoss = true });
                 if (world.Damage is null)
                 {
                     // The damaged bytes were not part of any stored data.
@@ -78,7 +78,8 @@ public sealed class DamageTests
             file.SetLength(file.Length * 6 / 10 / 4096 * 4096);
         }
         using var store = journal.Store();
-        var world = WorldRecovery.Open(journal.Definition, store, new NullOutput());
+        Assert.Throws<JournalStoreException>(() => WorldRecovery.Open(journal.Definition, store));
+        var world = WorldRecovery.Open(journal.Definition, store, recovery: new() { AcceptsLoss = true });
         Assert.NotNull(world.Damage);
         Assert.InRange(world.Transactor.Transaction, 10ul, 199ul);
     }
@@ -125,7 +126,9 @@ public sealed class DamageTests
         log[log.Length / 2] ^= 1;
         File.WriteAllBytes(journal.File + "-wal", log);
         using var store = journal.Store();
-        var world = WorldRecovery.Open(journal.Definition, store, new NullOutput());
+        var loss = Assert.Throws<JournalStoreException>(() => WorldRecovery.Open(journal.Definition, store)).Loss!;
+        var world = WorldRecovery.Open(journal.Definition, store, recovery: new() { AcceptsLoss = true });
+        Assert.Equal(new JournalLoss(50 - (long)world.Transactor.Transaction, IsExact: false), loss);
         Assert.Contains("but had 50", world.Damage!.Reason, StringComparison.Ordinal);
         Assert.InRange(world.Transactor.Transaction, 1ul, 49ul);
         Assert.Equal(log, File.ReadAllBytes(world.SetAside + "-wal"));

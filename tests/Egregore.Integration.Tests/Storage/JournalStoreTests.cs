@@ -71,13 +71,15 @@ public abstract class JournalStoreTests
     }
 
     [Fact]
-    public void A_damaged_journal_is_set_aside_and_the_world_continues_from_its_last_good_transaction()
+    public void A_damaged_journal_stays_closed_until_its_loss_is_accepted_and_is_then_set_aside()
     {
         using var journal = new Journal();
         using var store = Open(journal);
         journal.Fill(store, 10, 100);
         store.Append(8, [1, 2, 3]);
-        var world = WorldRecovery.Open(journal.Definition, store, new NullOutput());
+        var refusal = Assert.Throws<JournalStoreException>(() => WorldRecovery.Open(journal.Definition, store));
+        Assert.Contains("transactions are missing", refusal.Message, StringComparison.Ordinal);
+        var world = WorldRecovery.Open(journal.Definition, store, recovery: new() { AcceptsLoss = true });
         Assert.Equal(8ul, world.Damage!.Group);
         Assert.Equal(7ul, world.Transactor.Transaction);
         Assert.NotEmpty(world.SetAside!);

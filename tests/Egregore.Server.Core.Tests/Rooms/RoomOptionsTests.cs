@@ -82,7 +82,7 @@ public sealed class RoomOptionsTests : ParlourTest
     [Fact]
     public void A_creation_that_the_journal_cannot_store_is_undone()
     {
-        World.Rows<Setup>(Room);
+        World.World(Room);
         World.IsDiskFull = true;
         Assert.Contains("StorageUnavailable", Refusal(() => World.Join("Ada", Room, options: new Rules(3))));
         World.IsDiskFull = false;

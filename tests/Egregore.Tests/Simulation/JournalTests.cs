@@ -86,7 +86,8 @@ public sealed class JournalTests
             {
                 var damaged = world.Store.Copy();
                 damaged.Groups[group][at] ^= 0x41;
-                var recovered = WorldRecovery.Open(world.Definition, damaged, new Output());
+                Assert.NotNull(Assert.Throws<JournalStoreException>(() => WorldRecovery.Open(world.Definition, damaged)).Loss);
+                var recovered = WorldRecovery.Open(world.Definition, damaged, recovery: new() { AcceptsLoss = true });
                 Assert.NotNull(recovered.Damage);
                 Assert.Equal(group, recovered.Damage.Group);
                 Assert.Equal(recovered.Transactor.Transaction + 1, recovered.Damage.Transaction);
@@ -111,11 +112,12 @@ public sealed class JournalTests
         world.Persist();
         var bytes = world.Store.Groups[1];
         bytes[bytes.Length - 40] ^= 1;
-        var again = world.Restart();
+        Assert.Equal(new JournalLoss(1, IsExact: true), Assert.Throws<JournalStoreException>(world.Restart).Loss);
+        var again = WorldRecovery.Open(world.Definition, world.Store, recovery: new() { AcceptsLoss = true });
         Assert.Equal(9ul, again.Transactor.Transaction);
-        Assert.Equal(10ul, again.Recovered.Damage!.Transaction);
-        Assert.True(again.Recovered.Damage.Byte > 64);
-        Assert.Contains("checksum", again.Recovered.Damage.ToString(), StringComparison.Ordinal);
+        Assert.Equal(10ul, again.Damage!.Transaction);
+        Assert.True(again.Damage.Byte > 64);
+        Assert.Contains("checksum", again.Damage.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -167,8 +169,9 @@ public sealed class JournalTests
             world.Persist();
         }
         world.Store.Groups.Remove(3);
-        var again = world.Restart();
-        Assert.Equal(3ul, again.Recovered.Damage!.Group);
+        Assert.Equal(new JournalLoss(3, IsExact: false), Assert.Throws<JournalStoreException>(world.Restart).Loss);
+        var again = WorldRecovery.Open(world.Definition, world.Store, recovery: new() { AcceptsLoss = true });
+        Assert.Equal(3ul, again.Damage!.Group);
         Assert.Equal(3ul, again.Transactor.Transaction);
     }
 

@@ -62,7 +62,7 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
             RefusalCode.VersionMismatch => device.Release != ((MatrixGame)test.NewGame()).Release,
             RefusalCode.SignedOut => admin.SignedOut.Contains(device.Id),
             RefusalCode.Removed => refusal.Text.EndsWith(Mischief.Reason, StringComparison.Ordinal),
-            RefusalCode.RoomNotFound => player.ClientCore.IsSpectator,
+            RefusalCode.RoomNotFound => player.ClientCore.IsSpectator || server.HasEnded(device.Room),
             RefusalCode.Rejected => player.ClientCore.IsSpectator || IsMatch(device.Room),
             RefusalCode.Overloaded => IsFull(device, player.ClientCore.IsSpectator),
             _ => false,

@@ -94,18 +94,20 @@ internal sealed class Ledger(RunLog log)
             server.Owned<Mischief.Keepsake>().Count,
             server.Owned<Lottery.Lot>().Count,
             server.Owned<Foragers.Berry>().Count,
+            server.Living<Seasons.Wager>().Sum(one => one.Row.Coins),
             server.Shared<Bank.Wallet>().Sum(wallet => wallet.Coins),
             server.Shared<Bank.Jackpot>().Sum(jackpot => jackpot.Coins),
             -server.Owned<Referee.Opening>().Sum(one => one.Row.Coins),
         ];
         var detail =
-            $"purses, piles, deposits, keepsakes, lots, wallets, jackpot and loaded rooms: {string.Join(", ", sums)}";
+            "purses, piles, deposits, keepsakes, lots, berries, wagers, wallets, jackpot and loaded rooms: "
+            + string.Join(", ", sums);
         return sums.Sum() == 0 ? null : new(Property.Durability, "coins are not conserved", detail);
     }
 
     private Failure? CheckReceipts(ServerRows server)
     {
-        var receipts = server.Owned<Economy.Receipt>().ToLookup(one => (ServerRows.RoomOf(one.World), one.Row.Token));
+        var receipts = server.Owned<Economy.Receipt>().ToLookup(one => (ServerRows.NameOf(one.World), one.Row.Token));
         foreach (var entry in _entries.Values)
         {
             var problem = (entry.Outcome, receipts[(entry.Room, entry.Token)].Sum(one => one.Row.Runs)) switch

@@ -1,5 +1,6 @@
 using Egregore.Testing;
 using Egregore.World;
+using Egregore.World.Journal;
 
 namespace Egregore.Simulator.Checkers;
 
@@ -14,17 +15,18 @@ internal static class ReplayChecker
     }
 
     /// <summary>Running each journal's reducers again must give the changes that it has recorded.</summary>
-    public static Failure? CheckJournals(TestWorld test)
-    {
-        foreach (var name in test.Stored)
-        {
-            var report = JournalReplay.Run(test.World(name).Definition, test.Journal(name));
-            var mismatch = string.Concat(report.Mismatches.Take(1));
-            if (!report.IsEqual)
-                return new(Property.Replay, "a journal replays differently", $"'{name}': {mismatch}");
-        }
+    public static Failure? CheckJournals(TestWorld test) =>
+        test
+            .Stored.Select(name => CheckJournal(name, test.World(name).Definition, test.Journal(name)))
+            .FirstOrDefault(failure => failure is not null);
 
-        return null;
+    /// <inheritdoc cref="CheckJournals"/>
+    public static Failure? CheckJournal(string name, WorldDefinition definition, IJournalStore journal)
+    {
+        var report = JournalReplay.Run(definition, journal);
+        return report.IsEqual
+            ? PromiseChecker.Check(name, definition, journal)
+            : new(Property.Replay, "a journal replays differently", $"'{name}': {string.Concat(report.Mismatches.Take(1))}");
     }
 
     /// <summary>A rollback room's replay must play to its end.</summary>

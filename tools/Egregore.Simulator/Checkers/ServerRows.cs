@@ -7,7 +7,7 @@ using Egregore.World.Zones;
 namespace Egregore.Simulator.Checkers;
 
 /// <summary>Reads the server's state for the checkers. It opens every world that has a journal.</summary>
-internal sealed class ServerRows(TestWorld test)
+internal sealed class ServerRows(TestWorld test, EndedRooms? ended = null)
 {
     private readonly Dictionary<string, ulong> _checkedTransactions = [];
 
@@ -28,12 +28,20 @@ internal sealed class ServerRows(TestWorld test)
     /// <summary>The main world and its zones count as one room, whose name is empty.</summary>
     public static string RoomOf(string world) => ZoneId.TryParse(world, out _) ? "" : world;
 
+    /// <summary>The name under which players know a world, also one that has ended.</summary>
+    public static string NameOf(string world) => RoomOf(world).Split('#')[0];
+
     /// <summary>A world's rows of a table, with its copies from other zones. Empty without that table.</summary>
     public static IReadOnlyList<TRow> In<TRow>(Database db)
         where TRow : class, IFlatTable<TRow> => TableOf<TRow>(db) is null ? [] : db.Rows<TRow>();
 
-    /// <summary>The rows of a table that worlds count as their own.</summary>
+    /// <summary>The rows of a table that worlds count as their own, and those with which rooms have ended.</summary>
     public List<(string World, TRow Row)> Owned<TRow>()
+        where TRow : class, IFlatTable<TRow> =>
+        [.. Living<TRow>(), .. from one in ended?.All ?? [] from row in In<TRow>(one.Rows) select (one.Name, row)];
+
+    /// <summary>Like <see cref="Owned"/>, without the rooms that have ended.</summary>
+    public List<(string World, TRow Row)> Living<TRow>()
         where TRow : class, IFlatTable<TRow> =>
         [
             .. from one in Worlds
@@ -63,6 +71,9 @@ internal sealed class ServerRows(TestWorld test)
             ],
             StringComparer.Ordinal
         );
+
+    /// <summary>Whether a room of that name is gone, or was.</summary>
+    public bool HasEnded(string room) => !test.HasRoom(room) || ended!.All.Exists(one => NameOf(one.Name) == room);
 
     public Failure? FindClosedWorld() =>
         test

@@ -8,7 +8,7 @@ internal static class SessionChecker
     public static Failure? Check(ServerRows server)
     {
         var worlds = server.Worlds.ToDictionary(one => one.Name, one => one.World);
-        foreach (var (name, visitor) in server.Owned<Visits.Visitor>())
+        foreach (var (name, visitor) in server.Living<Visits.Visitor>())
         {
             if (FindProblem(worlds[name], visitor) is { } problem)
                 return new(Property.Durability, problem, $"{visitor} in '{name}'");
@@ -16,7 +16,7 @@ internal static class SessionChecker
 
         var bodies = worlds.SelectMany(one => (one.Value.Parts.Bots?.Bodies ?? []).Select(bot => (one.Key, bot.Id)));
         var bots = server
-            .Owned<KeptBot>()
+            .Living<KeptBot>()
             .Where(one => worlds[one.World].Sessions.Find(IdOf(one.Row)) is not { IsSpectator: false });
         if (!bodies.ToHashSet().SetEquals(bots.Select(one => (one.World, IdOf(one.Row)))))
             return new(Property.Durability, "the bots' bodies are not where their rows are", string.Join('\n', bots));

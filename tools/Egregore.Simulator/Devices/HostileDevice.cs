@@ -105,8 +105,10 @@ internal sealed class HostileDevice(string name, EcdsaP256 key, string address, 
     public void Disconnect()
     {
         HasSettled = true;
-        _connection?.Break();
+        Break();
     }
+
+    public void Break() => _connection?.Break();
 
     public void Send(HostileMessage message)
     {

@@ -126,7 +126,7 @@ internal sealed partial class Bank : GameSystem
             Stake(result.Player, result.Rank);
     }
 
-    private static void Credit(PeerId player, int coins) =>
+    public static void Credit(PeerId player, int coins) =>
         Wallets.Put(new Wallet(player, (Wallets.Find(player)?.Coins ?? 0) + coins));
 
     private static void Stake(PeerId player, int coins)

@@ -100,6 +100,7 @@ internal sealed partial class MatrixGame : Game
             .. With(Features.FastRows, new Sparks()),
             .. With(Features.SharedTables, new Bank()),
             .. With(Features.Rooms, new Referee()),
+            .. With(Features.Months, new Seasons()),
             .. With(Features.Bots, new Robots { CrossBorders = Has(Features.Zones) }),
             .. With(Features.Physics, new Crates()),
             .. With(Features.Npcs, new Traders()),

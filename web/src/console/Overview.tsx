@@ -36,6 +36,11 @@ export function OverviewPage() {
       </div>
       <Problem error={error} />
       <Silent nodes={now?.silent} />
+      {now?.closed.map(({ room, problem }) => (
+        <p key={room} role="alert" className="problem">
+          <RoomLink room={room} />: {problem}
+        </p>
+      ))}
       <Draining loads={now?.nodes} />
       {relayed > 50 && (
         <p role="alert" className="problem">

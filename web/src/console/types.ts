@@ -45,6 +45,8 @@ export interface Overview {
   rooms: number;
   nodes: NodeLoad[];
   silent: string[];
+  /** The worlds that cannot open or end. */
+  closed: { room: string; problem: string }[];
 }
 
 export interface HistoryReport {
