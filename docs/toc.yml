@@ -188,6 +188,9 @@
   items:
     - name: Tables and transactions
       href: concepts/world.md
+    - name: The life of a room
+      href: concepts/rooms.md
+      keywords: lifecycle, hooks, OnRoomEnd, sleep, expire, timers
     - name: Authoritative movement
       href: concepts/movement.md
     - name: One timeline

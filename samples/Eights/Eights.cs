@@ -153,7 +153,7 @@ public sealed partial class Eights : Game
     [Reducer(Internal = true)]
     private void TimeUp(ReducerContext ctx)
     {
-        if (Running is not { } round || ctx.WorldTimeMs < round.EndsAtMs)
+        if (Running is not { } round || ctx.WorldTimeMs < round.EndsAtMs || ctx.IsRoomClosed())
             return;
         var suits = Hands.Find(round.Turn)!.Cards.CountBy(card => card.Suit);
         var choices = Playable(round.Turn).OrderBy(card => card.Rank == Wild).Cast<Card?>();

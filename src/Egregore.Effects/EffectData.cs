@@ -59,7 +59,8 @@ internal static class EffectData
 
     private static ScheduledId IdOf(string key, int index) =>
         new(
-            ScheduledCalls.NeverMs + long.Parse(key.AsSpan(0, KeyDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture),
+            ScheduledCalls.NeverMs
+                + long.Parse(key.AsSpan(0, KeyDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture),
             (ulong)index
         );
 }

@@ -137,17 +137,7 @@ internal sealed class WorldParts
             time
         );
         Kicks = new Kicks(options, kicked, Sessions, Seats, departures, Bots);
-        Sweeper = new SessionSweeper(
-            settings,
-            transactor,
-            Sessions,
-            Room,
-            departures,
-            bans,
-            Kicks,
-            Attendance,
-            Log
-        );
+        Sweeper = new SessionSweeper(settings, transactor, Sessions, Room, departures, bans, Kicks, Attendance, Log);
 
         Loop = new WorldLoop(transactor, setup.Store, work, LoopOptionsOf(settings), time, setup.Schedulers);
         try
@@ -518,7 +508,16 @@ internal sealed class WorldParts
         return transactor;
 
         RecoveredWorld Open(RecoveryOptions recovery) =>
-            WorldRecovery.Open(setup.Definition, setup.Store, output, options, recovery with { AcceptsLoss = acceptsLoss });
+            WorldRecovery.Open(
+                setup.Definition,
+                setup.Store,
+                output,
+                options,
+                recovery with
+                {
+                    AcceptsLoss = acceptsLoss,
+                }
+            );
     }
 
     /// <summary>Gives reducers their <c>ctx.Log</c>.</summary>

@@ -88,7 +88,10 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         if (Connection is not null || IsOffline || NowMs < _connectAtMs || isRefused)
             return;
         Refusal? refusal = null;
-        if (test.Server is not { } server || (test.Endpoint?.Invoke(this) ?? Enter(server, out refusal)) is not { } endpoint)
+        if (
+            test.Server is not { } server
+            || (test.Endpoint?.Invoke(this) ?? Enter(server, out refusal)) is not { } endpoint
+        )
         {
             ClientCore.ServerUnreachable(refusal);
             _retryMs = Math.Min(2 * _retryMs, RetryMaxMs);

@@ -35,7 +35,12 @@ internal static class Actions
             Fault(1, "stop and start", turn => turn.Machine.Restart(kill: false, turn.Number(0, 4))),
             Fault(1, "deploy", turn => turn.Machine.Restart(turn.Flip(), downSeconds: 1, isDeploy: true)),
             Fault(1, "damage a journal", turn => turn.Machine.Damage(turn.Random)),
-            Fault(3, "stay down for", turn => turn.Machine.StayDown(turn.Duration(TimeSpan.FromHours(2))), Features.Months),
+            Fault(
+                3,
+                "stay down for",
+                turn => turn.Machine.StayDown(turn.Duration(TimeSpan.FromHours(2))),
+                Features.Months
+            ),
             Fault(2, "let time pass", turn => turn.Stage.Skip(turn.Duration(TimeSpan.FromDays(300))), Features.Months),
             Fault(1, "fill the disk", turn => turn.Stage.World.IsDiskFull = true),
             Fault(1, "fail some writes", turn => turn.Machine.FailingWritesPercent = turn.Number(1, 50)),
@@ -208,7 +213,11 @@ internal static class Actions
             Call(3, (turn, token) => Referee.Calls.Rule(token, turn.Number(0, 11)), Features.Rooms),
             Call(8, (turn, token) => Seasons.Calls.Wage(token, turn.Number(1, 30)), Features.Months),
             Call(3, (turn, token) => Seasons.Calls.Preserve(token, turn.Number(0, 3) > 0), Features.Months),
-            Call(8, (turn, token) => Seasons.Calls.Climb(token, turn.Number(2, 6), Delay(turn), turn.Flip()), Features.Months),
+            Call(
+                8,
+                (turn, token) => Seasons.Calls.Climb(token, turn.Number(2, 6), Delay(turn), turn.Flip()),
+                Features.Months
+            ),
             Call(3, (turn, token) => Seasons.Calls.Appoint(token, Delay(turn)), Features.Months),
             Call(2, (_, token) => Robots.Calls.Hire(token), Features.Bots),
             Call(2, (turn, token) => Robots.Calls.Fire(token, turn.Player()), Features.Bots),

@@ -6,7 +6,8 @@ namespace Egregore.Cli.Commands;
 /// <summary>The console's pages and actions as commands.</summary>
 internal static class ConsoleCommands
 {
-    public static Command[] All() => [Status(), AcceptLoss(), History(), Rooms(), Players(), Announce(), Drain(), Audit()];
+    public static Command[] All() =>
+        [Status(), AcceptLoss(), History(), Rooms(), Players(), Announce(), Drain(), Audit()];
 
     private static ConsoleCommand Status() =>
         new ConsoleCommand("status", "Show the load and the version of each node of a running server").Lists(

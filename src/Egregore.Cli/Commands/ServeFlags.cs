@@ -55,7 +55,7 @@ internal static class ServeFlags
         new("--region", "Regions:Name", "In another region: its name in the home region's list"),
         new("--sessions", "SessionsMax", "The maximum number of concurrent sessions"),
         new("--per-address", "ConnectionsPerAddressMax", "The maximum sessions per IP address"),
-        new("--rooms-per-address", "RoomsPerAddressMax", "The maximum rooms created per IP address"),
+        new("--rooms-per-address", "RoomsPerAddressMax", "The maximum new rooms per IP address and day"),
         new("--journal-mib", "JournalBytesMax", "The size limit of each world's and room's journal, in MiB")
         {
             Convert = text => [int.TryParse(text, out var mib) ? $"{(long)mib << 20}" : text],

@@ -287,7 +287,13 @@ internal sealed partial class Room(
         else if (!world.Status.HasSessions)
         {
             var dueMs = HasWork(world) ? nowMs : world.Status.WakeAtMs ?? ExpiryOf(world);
-            TryPut(_record with { DueMs = dueMs, ProblemSinceMs = _record.Problem is null ? 0 : _record.ProblemSinceMs });
+            TryPut(
+                _record with
+                {
+                    DueMs = dueMs,
+                    ProblemSinceMs = _record.Problem is null ? 0 : _record.ProblemSinceMs,
+                }
+            );
         }
     }
 

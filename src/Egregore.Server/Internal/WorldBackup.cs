@@ -51,7 +51,7 @@ public static class WorldBackup
             var shared = Path.Combine(SqliteSharedStore.FolderIn(from), SqliteSharedStore.FileName);
             SqliteSharedStore.CheckFolder(SqliteSharedStore.FolderIn(from));
             var ends = SqliteBackup.FindEnds(() => ZoneJournals(from).Append(shared).Where(File.Exists));
-            CopyFolder(from, part, until, rooms, damaged, except: SqliteSharedStore.FolderName);
+            CopyFolder(from, part, until, rooms, damaged, SqliteSharedStore.FolderName, RoomFolders.TrashName);
             if (rooms.Remove(Path.GetFileName(part)) || rooms.Exists(RoomNames.IsZone))
             {
                 throw new EgregoreEnvironmentException(
@@ -66,6 +66,7 @@ public static class WorldBackup
                     continue;
                 if (!SqliteBackup.Rewind(journal, ends.GetValueOrDefault(original, 1)))
                     throw new EgregoreEnvironmentException($"{original} changed too much during the copy; try again");
+                ForgetWhenDue(journal);
             }
 
             if (Directory.Exists(Path.GetDirectoryName(shared)))
@@ -139,16 +140,17 @@ public static class WorldBackup
         {
             var journal = Path.Combine(world == "" ? "" : Path.Combine("rooms", world), "world.db");
             var (original, copy) = (Path.Combine(from, journal), Path.Combine(part, journal));
-            if (
-                File.Exists(copy)
-                && !damaged.Exists(one => one.Journal == original)
-                && !SqliteBackup.Rewind(copy, (long)group)
-            )
-            {
+            if (!File.Exists(copy) || damaged.Exists(one => one.Journal == original))
+                continue;
+            if (!SqliteBackup.Rewind(copy, (long)group))
                 throw new EgregoreEnvironmentException($"{original} changed too much during the copy; try again");
-            }
+            ForgetWhenDue(copy);
         }
     }
+
+    /// <summary>A room whose record does not fit its journal could sleep through a timer. Without one, it wakes.</summary>
+    private static void ForgetWhenDue(string journal) =>
+        File.Delete(Path.Combine(Path.GetDirectoryName(journal)!, RoomFolders.StateFile));
 
     /// <summary>The journals of the main world, which may have many zones.</summary>
     private static IEnumerable<string> ZoneJournals(string data)
@@ -172,14 +174,14 @@ public static class WorldBackup
         DateTimeOffset? until,
         List<string> tooLate,
         List<(string Journal, string Problem)> damaged,
-        string? except = null
+        params string[] except
     )
     {
         PrivateFolder.Create(to);
         // Zones first, while their journals still reach back to the beginning of the copy.
         foreach (var folder in Directory.EnumerateDirectories(from).OrderByDescending(IsZone))
         {
-            if (Path.GetFileName(folder) == except)
+            if (except.Contains(Path.GetFileName(folder)))
                 continue;
             var copy = Path.Combine(to, Path.GetFileName(folder));
             try
@@ -193,6 +195,7 @@ public static class WorldBackup
             }
         }
 
+        var record = RoomFolders.ReadFolder(from);
         // A lock file that names a group stands for its journal, also if that is missing.
         var own = Path.Combine(from, "world.db");
         string[] expected = new FileInfo(own + ".lock") is { Exists: true, Length: > 0 } ? [own] : [];
@@ -218,6 +221,8 @@ public static class WorldBackup
         }
 
         var journal = Path.Combine(to, "world.db");
+        if (until is not null || RoomFolders.ReadFolder(from) != record)
+            ForgetWhenDue(journal);
         try
         {
             var exists = new FileInfo(journal) is { Exists: true, Length: > 0 };

@@ -67,7 +67,8 @@ internal sealed partial class GameRooms(
         [.. _life.Rooms.Where(room => !room.IsForgettable(time.NowMs())).Select(room => (room.Name, room.Players))];
 
     /// <summary>The worlds of all rooms and zones that run.</summary>
-    public IReadOnlyList<WorldAuthority> Worlds() => [.. _life.Rooms.Select(room => room.World).OfType<WorldAuthority>()];
+    public IReadOnlyList<WorldAuthority> Worlds() =>
+        [.. _life.Rooms.Select(room => room.World).OfType<WorldAuthority>()];
 
     /// <summary>The seats of all matches that run. While the server drains, they have no vacancies.</summary>
     public IReadOnlyList<(string Room, Occupancy Seats)> Matches() =>
@@ -152,7 +153,9 @@ internal sealed partial class GameRooms(
 
     /// <summary>Checks all rooms and zones, and describes the first problem; null if there is none.</summary>
     public string? CheckHealth() =>
-        Array.Find(Array.ConvertAll(_life.Rooms, room => room.CheckHealth(time.NowMs())), problem => problem is not null);
+        Array.Find(Array.ConvertAll(_life.Rooms, room => room.CheckHealth(time.NowMs())), problem =>
+            problem is not null
+        );
 
     /// <summary>Whether the version that this server has taken over from still runs a room.</summary>
     public bool RunsOnPredecessor(string name) => succession?.Running(name) is not null;
@@ -205,7 +208,10 @@ internal sealed partial class GameRooms(
         do
         {
             // A node can wake rooms only while it belongs to its cluster.
-            if (lifetime is { ApplicationStarted.IsCancellationRequested: true, ApplicationStopping.IsCancellationRequested: false })
+            if (
+                lifetime is
+                { ApplicationStarted.IsCancellationRequested: true, ApplicationStopping.IsCancellationRequested: false }
+            )
                 _life.Sweep();
             Interlocked.Exchange(ref _swept, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
         } while (await timer.WaitForNextTickAsync(stoppingToken));

@@ -28,7 +28,9 @@ internal static class ConsoleRequests
     public const int QueryCost = 30;
 
     /// <summary>The groups below <c>/api/console</c>, for auditors, moderators and hosts.</summary>
-    public static (RouteGroupBuilder Reads, RouteGroupBuilder Actions, RouteGroupBuilder Repairs) MapGroups(RouteGroupBuilder api)
+    public static (RouteGroupBuilder Reads, RouteGroupBuilder Actions, RouteGroupBuilder Repairs) MapGroups(
+        RouteGroupBuilder api
+    )
     {
         var console = api.MapGroup("/console").WithTags("console").AddEndpointFilter(AnswerRefusalsAsync);
         var reads = console.MapGroup("");

@@ -300,7 +300,11 @@ public static class WorldRecovery
             if (!_stopped && Position.NextGroup > _lastGroup)
                 return;
             if (Damage is not { Transaction: > 0 })
-                Stop(new(Position.NextGroup, Position.Transaction + 1, -1, $"it ends there, but had {_lastGroup} groups"));
+            {
+                var reason = $"it ends there, but had {_lastGroup} groups";
+                Stop(new(Position.NextGroup, Position.Transaction + 1, -1, reason));
+            }
+
             Loss = JournalLoss.Count(store, Position.NextGroup, _recordsKept, _lastGroup);
         }
 

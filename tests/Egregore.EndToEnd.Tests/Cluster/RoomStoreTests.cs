@@ -84,10 +84,25 @@ public sealed class RoomStoreTests : IAsyncLifetime
         };
         StoredRoom[] rooms =
         [
-            idle with { Name = "idle" },
-            idle with { Name = "kept", DueMs = null },
-            idle with { Name = "timed", HasCalls = true },
-            idle with { Name = "troubled", Problem = "it cannot end" },
+            idle with
+            {
+                Name = "idle",
+            },
+            idle with
+            {
+                Name = "kept",
+                DueMs = null,
+            },
+            idle with
+            {
+                Name = "timed",
+                HasCalls = true,
+            },
+            idle with
+            {
+                Name = "troubled",
+                Problem = "it cannot end",
+            },
         ];
         foreach (var room in rooms)
         {
@@ -109,5 +124,11 @@ public sealed class RoomStoreTests : IAsyncLifetime
     private ClusterOptions OptionsOf(string node) => new() { Database = _postgres.Database, NodeUrl = node };
 
     private PgRoomStore StoreOf(string node, AuthorityOptions? server = null) =>
-        new(_data, OptionsOf(node), server ?? new(), () => _nodes, name => new PgJournalStore(_data, name, OptionsOf(node)));
+        new(
+            _data,
+            OptionsOf(node),
+            server ?? new(),
+            () => _nodes,
+            name => new PgJournalStore(_data, name, OptionsOf(node))
+        );
 }

@@ -35,7 +35,11 @@ public sealed class ClosedWorldTests
         using var health = await server.Http.GetAsync(new Uri("/health", UriKind.Relative));
         var report = (await health.Content.ReadFromJsonAsync<HealthResponse>())!;
         Assert.Equal(room is null ? HttpStatusCode.ServiceUnavailable : HttpStatusCode.OK, health.StatusCode);
-        Assert.Contains(room is null ? "4 transactions" : "cannot open", report.Warning ?? report.Status, StringComparison.Ordinal);
+        Assert.Contains(
+            room is null ? "4 transactions" : "cannot open",
+            report.Warning ?? report.Status,
+            StringComparison.Ordinal
+        );
 
         Assert.Equal(HttpStatusCode.Unauthorized, await AcceptAsync(server.Http, closed.Room));
         Assert.Equal(HttpStatusCode.NotFound, await AcceptAsync(server.Operator, "other"));
@@ -63,7 +67,10 @@ public sealed class ClosedWorldTests
 
     private static async Task<HttpStatusCode> AcceptAsync(HttpClient http, string world)
     {
-        using var answer = await http.PostAsync(new Uri($"/api/console/rooms/{world}/accept-loss", UriKind.Relative), null);
+        using var answer = await http.PostAsync(
+            new Uri($"/api/console/rooms/{world}/accept-loss", UriKind.Relative),
+            null
+        );
         return answer.StatusCode;
     }
 }

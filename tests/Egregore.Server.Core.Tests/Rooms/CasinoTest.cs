@@ -25,7 +25,8 @@ public abstract class CasinoTest
     protected TestWorld NewWorld(AuthorityOptions options) =>
         new(() => new Casino { HasBug = HasBug, RunsCalls = RunsCalls }, options: new() { Server = options });
 
-    protected int CoinsOf(TestPlayer player) => World.Rows<Casino.Wallet>().Single(one => one.Player == player.Id).Coins;
+    protected int CoinsOf(TestPlayer player) =>
+        World.Rows<Casino.Wallet>().Single(one => one.Player == player.Id).Coins;
 
     /// <summary>A new player joins a room, makes calls, and leaves.</summary>
     protected TestPlayer Play(string room, params ReducerCall[] calls)

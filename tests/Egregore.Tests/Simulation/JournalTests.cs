@@ -86,7 +86,9 @@ public sealed class JournalTests
             {
                 var damaged = world.Store.Copy();
                 damaged.Groups[group][at] ^= 0x41;
-                Assert.NotNull(Assert.Throws<JournalStoreException>(() => WorldRecovery.Open(world.Definition, damaged)).Loss);
+                Assert.NotNull(
+                    Assert.Throws<JournalStoreException>(() => WorldRecovery.Open(world.Definition, damaged)).Loss
+                );
                 var recovered = WorldRecovery.Open(world.Definition, damaged, recovery: new() { AcceptsLoss = true });
                 Assert.NotNull(recovered.Damage);
                 Assert.Equal(group, recovered.Damage.Group);

@@ -26,7 +26,11 @@ internal static class ReplayChecker
         var report = JournalReplay.Run(definition, journal);
         return report.IsEqual
             ? PromiseChecker.Check(name, definition, journal)
-            : new(Property.Replay, "a journal replays differently", $"'{name}': {string.Concat(report.Mismatches.Take(1))}");
+            : new(
+                Property.Replay,
+                "a journal replays differently",
+                $"'{name}': {string.Concat(report.Mismatches.Take(1))}"
+            );
     }
 
     /// <summary>A rollback room's replay must play to its end.</summary>

@@ -112,7 +112,8 @@ function Close({ room }: { room: string }) {
       }}
     >
       <p>
-        Its players are disconnected, the game's OnRoomEnd runs, and <strong>its rows are deleted for good</strong>. Account rows stay.
+        Its players are disconnected, the game's OnRoomEnd runs, and <strong>its rows are deleted for good</strong>.
+        Account rows stay.
       </p>
       <ReasonField label="Reason, which the players read" />
     </DialogButton>

@@ -146,7 +146,10 @@ internal sealed class PgRoomStore(
             data.Query<(string, int)>(Shares, new { share = server.RoomsPerPlayerMax })
         );
         _created = shares.ToDictionary();
-        Volatile.Write(ref _count, PgJournalStore.Translated(() => data.Query<long>("SELECT count(maker) FROM world"))[0]);
+        Volatile.Write(
+            ref _count,
+            PgJournalStore.Translated(() => data.Query<long>("SELECT count(maker) FROM world"))[0]
+        );
         Execute("DELETE FROM move WHERE at < now() - @age", new { age = TimeSpan.FromDays(MoveRetentionDays) });
         _countedAt = Stopwatch.GetTimestamp();
     }

@@ -51,7 +51,13 @@ internal sealed class ClusterNodes(
     public System.Data.Common.DbDataSource Database => data;
 
     public IRoomStore Rooms =>
-        field ??= new PgRoomStore(data, options, server, () => [.. All.Select(node => node.OriginalString)], OpenJournal);
+        field ??= new PgRoomStore(
+            data,
+            options,
+            server,
+            () => [.. All.Select(node => node.OriginalString)],
+            OpenJournal
+        );
 
     // A silo's name is its node's address.
     public IReadOnlyList<Uri> All =>
