@@ -43,7 +43,7 @@ public static class ModuleServices
         var time = services.GetRequiredService<TimeProvider>();
         var folder = services.GetRequiredService<ServerOptions>().DataFolder;
         return services.GetService<INodes>() is { } cluster
-            ? SqlDatabase.InPostgres(cluster.Database, name, time)
+            ? cluster.OpenDatabase(name, time)
             : SqlDatabase.InFile(Path.Combine(folder, $"{name}.db"), time);
     }
 }

@@ -1,3 +1,4 @@
+using Egregore.Cluster.Failovers;
 using Egregore.Cluster.Storage;
 using Egregore.Server;
 using Egregore.Server.Internal;
@@ -65,7 +66,7 @@ public sealed class ClusterServer : ServerModule, IServerStarter
         return database.Length == 0
             ? null
             : ClusterDatabase.Read(database, (data, seed) =>
-                PreviewJournals(game, seed, new PgSharedStore(data), SchemaCheck.Journals(data))
+                PreviewJournals(game, seed, new PgSharedStore(new RedoLog(data)), SchemaCheck.Journals(data))
             );
     }
 }

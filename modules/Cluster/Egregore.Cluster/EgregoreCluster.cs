@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
+using Egregore.Cluster.Failovers;
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
 using Egregore.Cluster.Worlds;
@@ -50,10 +51,11 @@ public static class EgregoreCluster
         cluster = cluster.For(options);
         RequireFree(cluster.Listening);
         var (data, storedSeed, key) = await ClusterDatabase.OpenAsync(cluster, seed, cancellationToken);
+        var watch = Watch(data, cluster);
         return await EgregoreServer.StartAsync(
             game,
             (options with { Seed = storedSeed }).WithClusterKey(key),
-            services => AddNode(services, cluster, data),
+            services => AddNode(services, cluster, watch),
             cancellationToken
         );
     }
@@ -78,10 +80,27 @@ public static class EgregoreCluster
         }
     }
 
-    private static void AddNode(IServiceCollection services, ClusterOptions options, NpgsqlDataSource data)
+    private static FailoverWatch Watch(NpgsqlDataSource data, ClusterOptions options)
     {
+        try
+        {
+            return new FailoverWatch(data, options, DeadNode.Exit);
+        }
+        catch (NpgsqlException e)
+        {
+            data.Dispose();
+            throw new EgregoreEnvironmentException($"the cluster's database: {ClusterDatabase.Reason(e)}", e);
+        }
+    }
+
+    private static void AddNode(IServiceCollection services, ClusterOptions options, FailoverWatch watch)
+    {
+        var data = watch.Redo.Data;
         services.AddSingleton(options);
-        services.AddSingleton(_ => data);
+        // Whatever uses the database is created after the watch, and so disposed of before it.
+        services.AddSingleton(s => watch.Start(s.GetRequiredService<ILogger<FailoverWatch>>()));
+        services.AddSingleton(s => s.GetRequiredService<FailoverWatch>().Redo);
+        services.AddSingleton(s => s.GetRequiredService<RedoLog>().Data);
         services.AddSingleton<INodes, ClusterNodes>();
         services.AddSingleton<ISharedStore, PgSharedStore>();
         services.AddSingleton<GroupCommitter>();
@@ -94,6 +113,10 @@ public static class EgregoreCluster
         services.AddLogging(log => log.AddFilter("Orleans", LogLevel.Critical).AddFilter("Polly", LogLevel.None));
         services.AddSerializer(serializer =>
             serializer.AddAssembly(typeof(IWorldGrain).Assembly).AddAssembly(typeof(DashboardOptions).Assembly)
+        );
+        // A grain's caller gets the database's errors.
+        services.Configure<ExceptionSerializationOptions>(errors =>
+            errors.SupportedNamespacePrefixes.UnionWith([nameof(Npgsql), nameof(Egregore)])
         );
         services.AddOrleans(silo => Configure(silo, options, data));
         services.AddSingleton<IFatalErrorHandler, DeadNode>();

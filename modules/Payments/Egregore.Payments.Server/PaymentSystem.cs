@@ -68,6 +68,7 @@ internal sealed class PaymentSystem : IDisposable
             throw new InvalidDataException($"Payments:Prices:{unknown} is not a product of the game");
         await Schema.PrepareAsync(Database);
         await Database.WriteAsync(Adopt);
+        Database.AfterLoss = Pauses.Pause;
     }
 
     /// <summary>The upkeep that needs the game.</summary>

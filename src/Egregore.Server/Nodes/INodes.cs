@@ -21,11 +21,11 @@ public interface INodes
     /// <summary>Addresses of the nodes that are up, as players reach them.</summary>
     IReadOnlyList<Uri> All { get; }
 
-    /// <summary>The PostgreSQL database that the nodes share, for modules with tables of their own.</summary>
-    System.Data.Common.DbDataSource Database { get; }
-
     /// <summary>The rooms and zones of all nodes.</summary>
     IRoomStore Rooms { get; }
+
+    /// <summary>Opens a module's own tables in the PostgreSQL database that the nodes share.</summary>
+    Sqlite.SqlDatabase OpenDatabase(string name, TimeProvider time);
 
     /// <summary>Whether a page of that origin came from a node, perhaps from one that has since stopped.</summary>
     bool HasServed(string origin);

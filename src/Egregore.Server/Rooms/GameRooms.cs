@@ -208,10 +208,8 @@ internal sealed partial class GameRooms(
         do
         {
             // A node can wake rooms only while it belongs to its cluster.
-            if (
-                lifetime is
-                { ApplicationStarted.IsCancellationRequested: true, ApplicationStopping.IsCancellationRequested: false }
-            )
+            var hasStarted = lifetime.ApplicationStarted.IsCancellationRequested;
+            if (hasStarted && !lifetime.ApplicationStopping.IsCancellationRequested)
                 _life.Sweep();
             Interlocked.Exchange(ref _swept, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
         } while (await timer.WaitForNextTickAsync(stoppingToken));

@@ -27,6 +27,11 @@ public sealed class Sql
     /// <summary>The time of the current transaction, in milliseconds since the Unix epoch.</summary>
     public long NowMs { get; internal set; }
 
+    /// <summary>If it is set, it receives each statement that may change something.</summary>
+    internal List<SqlStatement>? Changes { get; set; }
+
+    internal DbConnection Connection => _connection;
+
     /// <summary>Runs a statement, and returns the number of rows that it has changed.</summary>
     public int Run(FormattableString statement) => Bind(statement).ExecuteNonQuery();
 
@@ -35,6 +40,7 @@ public sealed class Sql
     {
         using var command = _connection.CreateCommand();
         command.CommandText = script;
+        Record(command);
         command.ExecuteNonQuery();
     }
 
@@ -62,6 +68,7 @@ public sealed class Sql
         using var command = _connection.CreateCommand();
         command.CommandText = _connection is SqliteConnection ? step.Sqlite : step.Postgres;
         command.CommandTimeout = 0;
+        Record(command);
         command.ExecuteNonQuery();
     }
 
@@ -95,8 +102,18 @@ public sealed class Sql
                 var value => value is long or int ? value : value!.ToString(),
             };
         }
+        if (Changes is not null && !command.CommandText.StartsWith("SELECT", StringComparison.Ordinal))
+            Record(command);
         return command;
     }
+
+    private void Record(DbCommand command) =>
+        Changes?.Add(
+            new SqlStatement(
+                command.CommandText,
+                command.Parameters.Cast<DbParameter>().ToDictionary(one => one.ParameterName, one => one.Value)
+            )
+        );
 
     /// <summary>Null for a type that is not one column.</summary>
     private static Func<DbDataReader, int, object>? ReaderOf(Type type) =>

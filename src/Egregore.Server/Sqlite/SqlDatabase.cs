@@ -40,15 +40,25 @@ public sealed class SqlDatabase : IDisposable
     /// <summary>The clock, in milliseconds since the Unix epoch.</summary>
     public long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
+    /// <summary>Runs once, before the next write, if a failover of a cluster's database may have lost some.</summary>
+    public Action<Sql>? AfterLoss { get; set; }
+
+    private ISqlCommitter? Committer { get; init; }
+
     /// <summary>An SQLite file. Its first use creates it, for this user only.</summary>
     public static SqlDatabase InFile(string file, TimeProvider time) =>
         new(() => ConnectTo(file), postgresLock: null, time, TaskScheduler.Default);
 
     /// <summary>Tables in a PostgreSQL database. Names with the same first eight letters share a write lock.</summary>
-    public static SqlDatabase InPostgres(DbDataSource source, string name, TimeProvider time)
+    public static SqlDatabase InPostgres(
+        DbDataSource source,
+        string name,
+        TimeProvider time,
+        ISqlCommitter? committer = null
+    )
     {
         var key = BinaryPrimitives.ReadInt64BigEndian(Encoding.ASCII.GetBytes(name.ToUpperInvariant().PadRight(8)));
-        return new(source.OpenConnection, key, time, TaskScheduler.Default);
+        return new(source.OpenConnection, key, time, TaskScheduler.Default) { Committer = committer };
     }
 
     internal static DbConnection ConnectTo(string file)
@@ -163,8 +173,19 @@ public sealed class SqlDatabase : IDisposable
         {
             Begin(sql, writes);
             sql.NowMs = NowMs;
-            run(sql);
-            sql.Run($"COMMIT");
+            if (writes && Committer is { } committer && _postgresLock is { } writeLock)
+            {
+                sql.Changes = [];
+                if (AfterLoss is { } recover && committer.TakeLoss(sql, writeLock))
+                    recover(sql);
+                run(sql);
+                committer.Commit(sql.Connection, writeLock, sql.Changes);
+            }
+            else
+            {
+                run(sql);
+                sql.Run($"COMMIT");
+            }
         }
         catch
         {

@@ -17,6 +17,9 @@ public interface IJournalStore : IDisposable
     /// </summary>
     ulong LastAppended => 0;
 
+    /// <summary>Whether it may have lost its last groups, as in a failover, until it is set aside.</summary>
+    bool MayBeBehind => false;
+
     /// <summary>
     /// Appends a group; on return it survives a power cut. Group numbers increase by one; a group left over from a
     /// failed append of the same number is replaced.

@@ -297,7 +297,14 @@ public static class WorldRecovery
             // The shared tables may be one group ahead of the one that was being written.
             var sharedGroup = recovery.Pending is [{ Group: > 2 and var group }, ..] ? group - 2 : 0;
             _lastGroup = Math.Max(_lastGroup, Math.Max(store.LastAppended, sharedGroup));
-            if (!_stopped && Position.NextGroup > _lastGroup)
+            var isWhole = !_stopped && Position.NextGroup > _lastGroup;
+            if (isWhole && store.MayBeBehind)
+            {
+                Stop(new(Position.NextGroup, Position.Transaction + 1, -1, "a failover has lost its node's writes"));
+                Loss = new JournalLoss(Transactions: 0, IsExact: false);
+            }
+
+            if (isWhole)
                 return;
             if (Damage is not { Transaction: > 0 })
             {

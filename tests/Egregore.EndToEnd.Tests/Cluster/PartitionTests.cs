@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Dapper;
 using Egregore.Client;
 using Egregore.Server.Nodes;
 using Egregore.Tools.Bench.Nodes;
@@ -44,6 +45,34 @@ public sealed class PartitionTests(ITestOutputHelper output) : IDisposable
         await StartAsync();
         foreach (var fault in (Fault[])[Fault.CutFromNodes, Fault.CutFromDatabase, Fault.Kill])
             await SufferAsync(fault, await NodeOfMainWorldAsync(), seconds: 12);
+        await CheckAsync();
+    }
+
+    [Fact]
+    public async Task No_payment_is_lost_or_doubled_when_the_database_falls_back_or_turns_read_only()
+    {
+        await StartAsync();
+        await PlayUntilAsync(Task.Run(_postgres.CutOffStandby));
+        await WaitForProgressAsync();
+        await PlayUntilAsync(Task.Run(_postgres.SwitchToStandby));
+        await ResumeAfterAsync("the promotion", Task.Run(_postgres.Promote));
+        Assert.All(_cluster.Nodes, node => Assert.Contains("and nothing is lost", node.Log));
+
+        // Sessions that begin now stay read-only, as those of a demoted writer do.
+        await using var admin = new NpgsqlConnection($"{_postgres.Database};Pooling=false");
+        await admin.OpenAsync();
+        await admin.ExecuteAsync("ALTER DATABASE postgres SET default_transaction_read_only = on");
+        await admin.ExecuteAsync(
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'egregore'"
+        );
+        await PlayUntilAsync(Task.Delay(5_000));
+        await ResumeAfterAsync("read-only", admin.ExecuteAsync("ALTER DATABASE postgres RESET ALL"));
+        Assert.Equal(0, _cluster.Restarts);
+        await CheckAsync();
+
+        // Only the database has the balances after this.
+        foreach (var node in Enumerable.Range(0, PartitionedCluster.NodesCount))
+            await SufferAsync(Fault.Kill, node, seconds: 1);
         await CheckAsync();
     }
 
@@ -127,6 +156,14 @@ public sealed class PartitionTests(ITestOutputHelper output) : IDisposable
         output.WriteLine($"  all pay again after {clock.Elapsed.TotalSeconds:0.0} s; {_cluster.Restarts} restarts");
     }
 
+    private async Task ResumeAfterAsync(string what, Task end)
+    {
+        await PlayUntilAsync(end);
+        var clock = Stopwatch.StartNew();
+        await WaitForProgressAsync();
+        output.WriteLine($"all have paid six times {clock.Elapsed.TotalSeconds:0.0} s after {what}");
+    }
+
     private void Inflict(Fault fault, int node)
     {
         if (fault == Fault.Kill)
@@ -184,6 +221,12 @@ public sealed class PartitionTests(ITestOutputHelper output) : IDisposable
             group refusal.Value by refusal.Key into counts
             select $"{counts.Sum()} times '{counts.Key}'"
         );
+
+    private async Task PlayUntilAsync(Task task)
+    {
+        await PlayUntilAsync(() => task.IsCompleted, "the database");
+        await task;
+    }
 
     private async Task PlayUntilAsync(Func<bool> isDone, string what)
     {

@@ -1,3 +1,4 @@
+using Egregore.Cluster.Failovers;
 using Egregore.Cluster.Storage;
 using Egregore.Server;
 using Egregore.Server.Core.Lifecycle;
@@ -125,10 +126,10 @@ public sealed class RoomStoreTests : IAsyncLifetime
 
     private PgRoomStore StoreOf(string node, AuthorityOptions? server = null) =>
         new(
-            _data,
+            new RedoLog(_data),
             OptionsOf(node),
             server ?? new(),
             () => _nodes,
-            name => new PgJournalStore(_data, name, OptionsOf(node))
+            name => new PgJournalStore(new RedoLog(_data), name, OptionsOf(node))
         );
 }

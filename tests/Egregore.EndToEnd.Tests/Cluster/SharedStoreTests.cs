@@ -1,3 +1,4 @@
+using Egregore.Cluster.Failovers;
 using Egregore.Cluster.Storage;
 using Egregore.Internal;
 using Egregore.Server;
@@ -114,12 +115,12 @@ public sealed partial class SharedStoreTests : IClassFixture<Postgres>, IDisposa
     [Fact]
     public async Task Worlds_share_one_commit_and_one_that_has_moved_is_left_out()
     {
-        using var committer = new GroupCommitter(_data);
+        using var committer = new GroupCommitter(new RedoLog(_data));
         var stores = Enumerable
             .Range(0, 50)
-            .Select(i => new PgJournalStore(_data, $"w{i}", _options) { Committer = committer })
+            .Select(i => new PgJournalStore(new RedoLog(_data), $"w{i}", _options) { Committer = committer })
             .ToArray();
-        _ = new PgJournalStore(_data, "w0", _options);
+        _ = new PgJournalStore(new RedoLog(_data), "w0", _options);
         var stored = await Task.WhenAll(stores.Select(AppendAsync));
         Assert.Equal(stores.Select(store => store.World != "w0"), stored);
         Assert.InRange(_data.Query<int>("SELECT count(DISTINCT xmin::text) FROM journal_group")[0], 1, 10);
@@ -146,7 +147,7 @@ public sealed partial class SharedStoreTests : IClassFixture<Postgres>, IDisposa
             thread.Dispose();
         var node = new SharedData(
             game,
-            new PgSharedStore(_data),
+            new PgSharedStore(new RedoLog(_data)),
             options,
             TimeProvider.System,
             thread,
@@ -159,7 +160,7 @@ public sealed partial class SharedStoreTests : IClassFixture<Postgres>, IDisposa
 
     private Room OpenRoom(SharedData node, Game game, string name)
     {
-        var store = new PgJournalStore(_data, name, _options);
+        var store = new PgJournalStore(new RedoLog(_data), name, _options);
         var transactor = node.OpenWorld(name, store, recovery =>
             WorldRecovery.Open(WorldDefinition.Of(game), store, recovery: recovery)
         ).Transactor;

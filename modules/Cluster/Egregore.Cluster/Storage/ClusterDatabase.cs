@@ -110,7 +110,7 @@ internal static class ClusterDatabase
         return (await connection.QueryAsync<T>(new CommandDefinition(sql, values, cancellationToken: cancel))).AsList();
     }
 
-    private static NpgsqlConnectionStringBuilder Settings(string database)
+    public static NpgsqlConnectionStringBuilder Settings(string database)
     {
         try
         {
@@ -131,7 +131,7 @@ internal static class ClusterDatabase
         }
     }
 
-    private static string Reason(NpgsqlException exception) =>
+    public static string Reason(NpgsqlException exception) =>
         exception switch
         {
             // An unknown database, or a refused login.

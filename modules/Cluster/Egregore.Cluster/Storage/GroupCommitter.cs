@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Egregore.Cluster.Failovers;
+using Egregore.Server.Sqlite;
 using Npgsql;
 
 namespace Egregore.Cluster.Storage;
@@ -24,7 +26,7 @@ internal sealed class GroupCommitter : IDisposable
     private const string AppendSql = """
         WITH owned AS MATERIALIZED (
           SELECT w.name, w.epoch, g.number, g.bytes
-          FROM unnest($1::text[], $2::bigint[], $3::bigint[], $4::bytea[]) AS g (name, epoch, number, bytes)
+          FROM unnest(@worlds, @epochs, @numbers, @bytes) AS g (name, epoch, number, bytes)
           JOIN world w USING (name, epoch) FOR SHARE OF w SKIP LOCKED),
         stored AS (
           INSERT INTO journal_group SELECT name, number, bytes FROM owned
@@ -32,15 +34,15 @@ internal sealed class GroupCommitter : IDisposable
         SELECT name, epoch FROM owned
         """;
 
-    private readonly NpgsqlDataSource _data;
+    private readonly RedoLog _redo;
 
     // Each world has at most one group here.
     private readonly BlockingCollection<Append> _queue = [];
     private readonly Thread _thread;
 
-    public GroupCommitter(NpgsqlDataSource data)
+    public GroupCommitter(RedoLog redo)
     {
-        _data = data;
+        _redo = redo;
         _thread = new Thread(Run) { Name = "group commit", IsBackground = true };
         _thread.Start();
     }
@@ -101,24 +103,37 @@ internal sealed class GroupCommitter : IDisposable
     {
         try
         {
-            using var command = _data.CreateCommand(AppendSql);
-            command.Parameters.Add(new NpgsqlParameter<string[]> { TypedValue = [.. batch.Select(one => one.World)] });
-            command.Parameters.Add(new NpgsqlParameter<long[]> { TypedValue = [.. batch.Select(one => one.Epoch)] });
-            command.Parameters.Add(new NpgsqlParameter<long[]> { TypedValue = [.. batch.Select(one => one.Number)] });
-            command.Parameters.Add(new NpgsqlParameter<byte[][]> { TypedValue = [.. batch.Select(one => one.Bytes)] });
-            HashSet<(string, long)> stored = [];
-            using var rows = command.ExecuteReader();
-            while (rows.Read())
-                stored.Add((rows.GetString(0), rows.GetInt64(1)));
-            // The commit follows the last row, and may still fail.
-            rows.NextResult();
-            return stored;
+            using var connection = _redo.Data.OpenConnection();
+            return
+            [
+                .. _redo.Write(
+                    connection,
+                    [StatementOf(batch)],
+                    row => (row.GetString(0), row.GetInt64(1)),
+                    stored =>
+                        [StatementOf(stored.Count == batch.Count ? batch : [.. batch.IntersectBy(stored, OwnerOf)])]
+                ),
+            ];
         }
         catch (Exception e) when (e is NpgsqlException or ObjectDisposedException)
         {
             return null;
         }
     }
+
+    private static (string, long) OwnerOf(Append append) => (append.World, append.Epoch);
+
+    private static SqlStatement StatementOf(List<Append> batch) =>
+        new(
+            AppendSql,
+            new Dictionary<string, object?>
+            {
+                ["worlds"] = batch.Select(one => one.World).ToArray(),
+                ["epochs"] = batch.Select(one => one.Epoch).ToArray(),
+                ["numbers"] = batch.Select(one => one.Number).ToArray(),
+                ["bytes"] = batch.Select(one => one.Bytes).ToArray(),
+            }
+        );
 
     /// <summary>One group of a world, which is stored only if the world's epoch is still the same.</summary>
     public sealed record Append(string World, long Epoch, long Number, byte[] Bytes, Action<Outcome> Done);

@@ -1,6 +1,8 @@
 using System.Data;
 using System.Diagnostics;
 using Dapper;
+using Egregore.Cluster.Failovers;
+using Egregore.Server.Sqlite;
 using Egregore.World.Journal;
 using Npgsql;
 
@@ -17,6 +19,7 @@ namespace Egregore.Cluster.Storage;
 internal sealed class PgJournalStore : IJournalStore
 {
     private const string Owned = "FROM world WHERE name = @World AND epoch = @Epoch FOR SHARE";
+    private const string IsOwn = $"world = @World AND EXISTS (SELECT {Owned})";
     private const int RetryMs = 100;
 
     /// <summary>How long a write is retried while the database is down. Its reducer calls then fail.</summary>
@@ -28,7 +31,7 @@ internal sealed class PgJournalStore : IJournalStore
     [ThreadStatic]
     private static long t_gaveUpAt;
 
-    private readonly NpgsqlDataSource _data;
+    private readonly RedoLog _redo;
     private readonly string _node;
     private readonly bool _retries;
 
@@ -38,8 +41,8 @@ internal sealed class PgJournalStore : IJournalStore
 
     /// <summary>Takes a world over, or creates an empty one.</summary>
     /// <exception cref="JournalStoreException">The database does not answer.</exception>
-    public PgJournalStore(NpgsqlDataSource data, string world, ClusterOptions options)
-        : this(data, world, options.NodeUrl, retries: true)
+    public PgJournalStore(RedoLog redo, string world, ClusterOptions options)
+        : this(redo, world, options.NodeUrl, retries: true)
     {
         const string Sql = """
             INSERT INTO world AS w (name, epoch, owner, node) VALUES (@World, 1, @Owner, @node) ON CONFLICT (name)
@@ -48,8 +51,8 @@ internal sealed class PgJournalStore : IJournalStore
         _epoch = Retry(() => RaiseEpoch(Sql));
     }
 
-    private PgJournalStore(NpgsqlDataSource data, string world, string node, bool retries) =>
-        (_data, World, _node, _retries) = (data, world, node, retries);
+    private PgJournalStore(RedoLog redo, string world, string node, bool retries) =>
+        (_redo, World, _node, _retries) = (redo, world, node, retries);
 
     public string World { get; }
 
@@ -61,7 +64,10 @@ internal sealed class PgJournalStore : IJournalStore
 
     /// <summary>Reads a world without taking it over. All writes are refused, and no read is retried.</summary>
     public static PgJournalStore OpenToRead(NpgsqlDataSource data, string world) =>
-        new(data, world, node: "", retries: false);
+        new(new RedoLog(data), world, node: "", retries: false);
+
+    public bool MayBeBehind =>
+        _epoch is not null && Read("SELECT 1 FROM world WHERE name = @World AND is_behind").Any();
 
     public void Append(ulong group, ReadOnlySpan<byte> bytes) =>
         Write(
@@ -105,20 +111,22 @@ internal sealed class PgJournalStore : IJournalStore
 
     public void CompleteSnapshot(ulong snapshot, ulong keepGroupsFrom, ulong keepSnapshotsFrom) =>
         Change(
-            """
-            INSERT INTO snapshot VALUES (@World, @number) ON CONFLICT DO NOTHING;
-            DELETE FROM snapshot WHERE world = @World AND number < @snapshots;
-            DELETE FROM snapshot_part p WHERE world = @World AND snapshot <= @number
+            $"""
+            INSERT INTO snapshot SELECT name, @number {Owned} ON CONFLICT DO NOTHING;
+            DELETE FROM snapshot WHERE {IsOwn} AND number < @snapshots;
+            DELETE FROM snapshot_part p WHERE {IsOwn} AND snapshot <= @number
               AND NOT EXISTS (SELECT FROM snapshot s WHERE s.world = p.world AND s.number = p.snapshot);
-            DELETE FROM journal_group WHERE world = @World AND number < @groups
+            DELETE FROM journal_group WHERE {IsOwn} AND number < @groups
             """,
-            new
-            {
-                World,
-                number = (long)snapshot,
-                snapshots = (long)keepSnapshotsFrom,
-                groups = (long)keepGroupsFrom,
-            }
+            () =>
+                new
+                {
+                    World,
+                    Epoch = _epoch,
+                    number = (long)snapshot,
+                    snapshots = (long)keepSnapshotsFrom,
+                    groups = (long)keepGroupsFrom,
+                }
         );
 
     public IReadOnlyList<ulong> Snapshots() =>
@@ -136,12 +144,19 @@ internal sealed class PgJournalStore : IJournalStore
         // The epoch makes the name unique.
         var aside = $"{World}.damaged-{_epoch}";
         Change(
-            """
-            UPDATE journal_group SET world = @aside WHERE world = @World;
-            UPDATE snapshot SET world = @aside WHERE world = @World;
-            UPDATE snapshot_part SET world = @aside WHERE world = @World
+            $"""
+            UPDATE journal_group SET world = @aside WHERE {IsOwn};
+            UPDATE snapshot SET world = @aside WHERE {IsOwn};
+            UPDATE snapshot_part SET world = @aside WHERE {IsOwn};
+            UPDATE world SET is_behind = false WHERE name = @World AND epoch = @Epoch
             """,
-            new { World, aside }
+            () =>
+                new
+                {
+                    World,
+                    Epoch = _epoch,
+                    aside,
+                }
         );
         return aside;
     }
@@ -163,40 +178,35 @@ internal sealed class PgJournalStore : IJournalStore
 
     /// <summary>Runs one statement that selects from <see cref="Owned"/>.</summary>
     private void Write(string sql, ulong number, int part, byte[] bytes) =>
-        Retry(() =>
-            _data.Execute(
-                sql,
-                new
-                {
-                    World,
-                    Epoch = _epoch,
-                    number = (long)number,
-                    part,
-                    bytes,
-                }
-            ) == 1
-                ? true
-                : throw TakenOverError()
+        WriteAsOwner(() =>
+            [
+                Statements.Of(
+                    $"{sql} RETURNING 1",
+                    new
+                    {
+                        World,
+                        Epoch = _epoch,
+                        number = (long)number,
+                        part,
+                        bytes,
+                    }
+                ),
+            ]
         );
 
-    /// <summary>Runs statements in one transaction, if this is still the world's owner.</summary>
-    private void Change(string sql, object values) =>
-        Retry(() =>
-        {
-            using var connection = _data.OpenConnection();
-            using var transaction = connection.BeginTransaction(IsolationLevel.ReadCommitted);
-            if (connection.ExecuteScalar($"SELECT 1 {Owned}", new { World, Epoch = _epoch }) is null)
-                throw TakenOverError();
-            connection.Execute(sql, values);
-            transaction.Commit();
-            return true;
-        });
+    /// <summary>Runs statements in one transaction. Each changes something only for the world's owner.</summary>
+    private void Change(string sql, Func<object> values) =>
+        WriteAsOwner(() => [.. $"SELECT 1 {Owned};{sql}".Split(';').Select(one => Statements.Of(one, values()))]);
+
+    /// <summary>The statements are made for each attempt, since a retry has a new epoch.</summary>
+    private void WriteAsOwner(Func<SqlStatement[]> statements) =>
+        Retry(() => _redo.Write<int>(statements()).Count == 1 ? true : throw TakenOverError());
 
     /// <summary>Streams rows, so that a large journal need not fit into memory.</summary>
     private IEnumerable<IDataRecord> Read(string sql, ulong number = 0)
     {
         // Dapper opens the connection for each attempt, and the reader closes it.
-        using var connection = _data.CreateConnection();
+        using var connection = _redo.Data.CreateConnection();
         using var reader = Retry(() => connection.ExecuteReader(sql, new { World, number = (long)number }));
         while (Translated(reader.Read))
             yield return reader;
@@ -230,7 +240,7 @@ internal sealed class PgJournalStore : IJournalStore
             catch (NpgsqlException e)
             {
                 _isUncertain = _epoch is not null;
-                if (!e.IsTransient)
+                if (!e.IsTransient && e.SqlState != PostgresErrorCodes.ReadOnlySqlTransaction)
                     throw Translate(e, mayBeStored: true);
                 if (Stopwatch.GetElapsedTime(started).TotalSeconds > secondsMax)
                 {
@@ -246,25 +256,45 @@ internal sealed class PgJournalStore : IJournalStore
     /// <summary>An owner that froze in a transaction still locks the world's row, so this ends its session.</summary>
     private long? RaiseEpoch(string sql)
     {
-        using var connection = _data.OpenConnection();
-        var raising = connection.ExecuteScalarAsync<long?>(
-            sql,
-            new
-            {
-                World,
-                Owner,
-                node = _node,
-            }
+        // After a failover, the epoch is set, since raises whose outcome was unknown are not repeated.
+        const string Repeat = """
+            INSERT INTO world (name, epoch, owner, node) VALUES (@World, @epoch, @Owner, @node) ON CONFLICT (name)
+            DO UPDATE SET epoch = @epoch, owner = @Owner, node = @node, taken = clock_timestamp() RETURNING 1
+            """;
+        using var connection = _redo.Data.OpenConnection();
+        var process = connection.ProcessID;
+        var raising = Task.Factory.StartNew(
+            () => _redo.Write(connection, [Of(sql, 0)], row => row.GetInt64(0), epochs => [Of(Repeat, epochs[0])]),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
         );
-        if (Task.WaitAny([raising], TakeoverWaitMs) < 0)
+        try
         {
-            _data.Execute(
-                "SELECT pg_terminate_backend(pid) FROM unnest(pg_blocking_pids(@ProcessID)) AS pid",
-                new { connection.ProcessID }
-            );
+            const string EndBlockers =
+                "SELECT pg_terminate_backend(pid) FROM unnest(pg_blocking_pids(@process)) AS pid";
+            if (Task.WaitAny([raising], TakeoverWaitMs) < 0)
+                _redo.Data.Execute(EndBlockers, new { process });
+        }
+        finally
+        {
+            // The task uses the connection.
+            Task.WaitAny(raising);
         }
 
-        return raising.GetAwaiter().GetResult();
+        return raising.GetAwaiter().GetResult() is [var raised] ? raised : null;
+
+        SqlStatement Of(string text, long epoch) =>
+            Statements.Of(
+                text,
+                new
+                {
+                    World,
+                    Owner,
+                    node = _node,
+                    epoch,
+                }
+            );
     }
 
     private static JournalStoreException Translate(NpgsqlException exception, bool mayBeStored) =>

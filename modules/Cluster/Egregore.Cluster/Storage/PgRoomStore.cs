@@ -1,18 +1,18 @@
 using System.Diagnostics;
+using Egregore.Cluster.Failovers;
 using Egregore.Server.Core.Lifecycle;
 using Egregore.World.Journal;
-using Npgsql;
 
 namespace Egregore.Cluster.Storage;
 
 /// <summary>The records of a cluster's rooms and zones, in the rows of their worlds. Thread-safe.</summary>
-/// <param name="data">The database.</param>
+/// <param name="redo">The database.</param>
 /// <param name="options">This node's options.</param>
 /// <param name="server">Its rules for rooms.</param>
 /// <param name="activeNodes">The addresses of the nodes that are up.</param>
 /// <param name="openJournal">Takes a world over.</param>
 internal sealed class PgRoomStore(
-    NpgsqlDataSource data,
+    RedoLog redo,
     ClusterOptions options,
     Server.AuthorityOptions server,
     Func<string[]> activeNodes,
@@ -54,7 +54,7 @@ internal sealed class PgRoomStore(
         const string Sql = """
             SELECT count(*)::int FROM world WHERE maker = @site OR (@site LIKE '%:%' AND starts_with(maker, @site))
             """;
-        return PgJournalStore.Translated(() => data.Query<int>(Sql, new { site }))[0];
+        return PgJournalStore.Translated(() => redo.Data.Query<int>(Sql, new { site }))[0];
     }
 
     public StoredRoom? Find(string name) => Read("name = @name", new { name }).FirstOrDefault();
@@ -65,7 +65,15 @@ internal sealed class PgRoomStore(
             INSERT INTO world (name, epoch, owner, node, maker, alarm, idle_since, is_unplayed)
             VALUES (@Name, 0, gen_random_uuid(), '', @Address, @DueMs, @IdleSinceMs, @IsUnplayed) ON CONFLICT DO NOTHING
             """;
-        Interlocked.Add(ref _count, Execute(Sql, room));
+        var values = new
+        {
+            room.Name,
+            room.Address,
+            room.DueMs,
+            room.IdleSinceMs,
+            room.IsUnplayed,
+        };
+        Interlocked.Add(ref _count, Write(Sql, values));
     }
 
     public IJournalStore OpenJournal(string name) => openJournal(name);
@@ -89,7 +97,7 @@ internal sealed class PgRoomStore(
             room.Problem,
             room.ProblemSinceMs,
         };
-        Execute(Sql, values);
+        Write(Sql, values);
     }
 
     public void Delete(string name, IJournalStore journal)
@@ -101,7 +109,7 @@ internal sealed class PgRoomStore(
               parts AS (DELETE FROM snapshot_part USING old WHERE world = name)
             DELETE FROM world USING old WHERE world.name = old.name
             """;
-        Interlocked.Add(ref _count, -Execute(Sql, new { name, ((PgJournalStore)journal).Owner }));
+        Interlocked.Add(ref _count, -Write(Sql, new { name, ((PgJournalStore)journal).Owner }));
     }
 
     /// <summary>It also refreshes what the properties report.</summary>
@@ -120,7 +128,7 @@ internal sealed class PgRoomStore(
             others = Array.FindAll(activeNodes(), node => node != options.NodeUrl),
             running = running.ToArray(),
         };
-        return PgJournalStore.Translated(() => data.Query<string>(Claim, values));
+        return PgJournalStore.Translated(() => redo.Data.Query<string>(Claim, values));
     }
 
     /// <summary>
@@ -143,22 +151,31 @@ internal sealed class PgRoomStore(
             SELECT creator, count(*)::int FROM world WHERE creator IS NOT NULL GROUP BY 1 HAVING count(*) >= @share
             """;
         var shares = PgJournalStore.Translated(() =>
-            data.Query<(string, int)>(Shares, new { share = server.RoomsPerPlayerMax })
+            redo.Data.Query<(string, int)>(Shares, new { share = server.RoomsPerPlayerMax })
         );
         _created = shares.ToDictionary();
         Volatile.Write(
             ref _count,
-            PgJournalStore.Translated(() => data.Query<long>("SELECT count(maker) FROM world"))[0]
+            PgJournalStore.Translated(() => redo.Data.Query<long>("SELECT count(maker) FROM world"))[0]
         );
         Execute("DELETE FROM move WHERE at < now() - @age", new { age = TimeSpan.FromDays(MoveRetentionDays) });
         _countedAt = Stopwatch.GetTimestamp();
     }
 
-    private int Execute(string sql, object values) => PgJournalStore.Translated(() => data.Execute(sql, values));
+    private int Execute(string sql, object values) => PgJournalStore.Translated(() => redo.Data.Execute(sql, values));
+
+    /// <summary>Returns how many rooms it has changed. After a failover, it fits however many that are.</summary>
+    private int Write(string sql, object values) =>
+        PgJournalStore.Translated(() =>
+        {
+            using var connection = redo.Data.OpenConnection();
+            var statement = Statements.Of($"{sql} RETURNING 1", values);
+            return redo.Write(connection, [statement], _ => 1, _ => [Statements.Always, statement]).Count;
+        });
 
     private List<StoredRoom> Read(string condition, object? values) =>
         PgJournalStore
-            .Translated(() => data.Query<Row>($"SELECT {Columns} FROM world WHERE {condition}", values))
+            .Translated(() => redo.Data.Query<Row>($"SELECT {Columns} FROM world WHERE {condition}", values))
             .ConvertAll(row => new StoredRoom(row.Name, row.Address)
             {
                 Creator = PeerId.TryParse(row.Creator, out var creator) ? creator : default,

@@ -1,4 +1,5 @@
 using Dapper;
+using Egregore.Cluster.Failovers;
 using Egregore.Server.Core.Shared;
 using Egregore.World.Journal;
 using Npgsql;
@@ -10,7 +11,7 @@ namespace Egregore.Cluster.Storage;
 /// An exchange is one batch: a transaction that writes, and then one that reads. The database runs a batch without
 /// waiting for the node, so a node that freezes holds no lock.
 /// </remarks>
-internal sealed class PgSharedStore(NpgsqlDataSource data) : ISharedStore
+internal sealed class PgSharedStore(RedoLog redo) : ISharedStore
 {
     // How often a node that waits for the lease asks again.
     private const int LeasePollMs = 5;
@@ -51,10 +52,11 @@ internal sealed class PgSharedStore(NpgsqlDataSource data) : ISharedStore
           waiting = array_replace(waiting, $1, $2)
         """;
 
-    private const string HeadSql = "SELECT next, coalesce(holder = $1, false), waiting <> '{}' FROM shared_lease";
+    private const string HeadSql =
+        "SELECT next, coalesce(holder = $1, false), waiting <> '{}', clock_timestamp() FROM shared_lease";
 
     private const string LogSql = """
-        SELECT start, next, CASE WHEN writer <> $1 OR start <> $3 THEN bytes END FROM shared_log
+        SELECT start, next, CASE WHEN writer <> $1 OR start <> $3 THEN bytes END, writer FROM shared_log
         WHERE start >= $2 ORDER BY start
         """;
 
@@ -78,7 +80,7 @@ internal sealed class PgSharedStore(NpgsqlDataSource data) : ISharedStore
     {
         if (_isWaiting && request is { Write: null, Ranges.Count: 0 })
             Thread.Sleep(LeasePollMs);
-        using var connection = PgJournalStore.Translated(data.OpenConnection);
+        using var connection = PgJournalStore.Translated(redo.Data.OpenConnection);
         using var batch = connection.CreateBatch();
         Add(batch, "BEGIN ISOLATION LEVEL READ COMMITTED");
         if (_formerHolder is { } former)
@@ -87,11 +89,12 @@ internal sealed class PgSharedStore(NpgsqlDataSource data) : ISharedStore
         if (request.LeaseMs > 0)
             Add(batch, AcquireSql, _holder, TimeSpan.FromMilliseconds(request.LeaseMs));
         Add(batch, request.LeaseMs > 0 ? QueueSql : ReleaseSql, _holder);
+        var receipt = commit is null ? 0 : redo.AddReceipt(batch);
         Add(batch, "COMMIT");
         AddReads(batch, request);
         try
         {
-            var reply = Read(batch, request);
+            var reply = Read(batch, request, receipt);
             _formerHolder = null;
             if (request.Write is not null && !reply.IsStored)
                 (_formerHolder, _holder, reply) = (_holder, Guid.NewGuid(), reply with { HasLease = false });
@@ -116,7 +119,7 @@ internal sealed class PgSharedStore(NpgsqlDataSource data) : ISharedStore
                 INSERT INTO shared_log SELECT @Position, @End, @holder, @Bytes FROM head
                 """;
             const string DeleteSql = "DELETE FROM shared_entry WHERE key >= @From AND key < @To";
-            using var connection = data.OpenConnection();
+            using var connection = redo.Data.OpenConnection();
             using var transaction = connection.BeginTransaction();
             var head = new
             {
@@ -156,16 +159,31 @@ internal sealed class PgSharedStore(NpgsqlDataSource data) : ISharedStore
         return command;
     }
 
-    private static SharedReply Read(NpgsqlBatch batch, SharedRequest request)
+    private SharedReply Read(NpgsqlBatch batch, SharedRequest request, long receipt)
     {
         using var rows = batch.ExecuteReader();
         rows.Read();
+        var writtenAt = default(DateTime);
+        if (request.Write is not null)
+        {
+            writtenAt = rows.GetDateTime(0);
+            rows.NextResult();
+            rows.Read();
+        }
+
         var (position, hasLease, isContested) = (rows.GetInt64(0), rows.GetBoolean(1), rows.GetBoolean(2));
+        var readAt = rows.GetDateTime(3);
         var (log, isStored) = (new List<LogRecord>(), false);
         for (rows.NextResult(); rows.Read(); )
         {
-            isStored |= rows.IsDBNull(2);
+            var isOwn = rows.IsDBNull(2);
+            isStored |= isOwn;
             log.Add(new LogRecord(rows.GetInt64(0), rows.GetInt64(1), rows[2] as byte[] ?? []));
+            redo.Keep(
+                isOwn
+                    ? SharedRedo.Own(receipt, writtenAt, request.Write!.Record, _holder)
+                    : SharedRedo.Copy(readAt, log[^1], rows.GetGuid(3))
+            );
         }
 
         List<SharedEntry>[] entries = [.. request.Ranges.Select(_ => new List<SharedEntry>())];

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
+using Egregore.Cluster.Failovers;
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
 using Egregore.Protocol;
@@ -9,6 +10,7 @@ using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Sessions;
 using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
+using Egregore.Server.Sqlite;
 using Egregore.World.Journal;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
@@ -24,6 +26,7 @@ internal sealed class ClusterNodes(
     CrashDetector crashes,
     NodeRoster roster,
     NpgsqlDataSource data,
+    RedoLog redo,
     GroupCommitter committer,
     ClusterLogins logins,
     ServerOptions server,
@@ -48,11 +51,9 @@ internal sealed class ClusterNodes(
 
     public string Here => options.NodeUrl;
 
-    public System.Data.Common.DbDataSource Database => data;
-
     public IRoomStore Rooms =>
         field ??= new PgRoomStore(
-            data,
+            redo,
             options,
             server,
             () => [.. All.Select(node => node.OriginalString)],
@@ -68,6 +69,8 @@ internal sealed class ClusterNodes(
                 .Order(StringComparer.Ordinal)
                 .Select(name => new Uri(name)),
         ];
+
+    public SqlDatabase OpenDatabase(string name, TimeProvider time) => SqlDatabase.InPostgres(data, name, time, redo);
 
     public bool HasServed(string origin) =>
         Members.Any(member => string.Equals(member.Name, origin, StringComparison.OrdinalIgnoreCase));
@@ -156,7 +159,7 @@ internal sealed class ClusterNodes(
         app.MapOrleansDashboard(path);
 
     public IJournalStore OpenJournal(string world) =>
-        new PgJournalStore(data, world, options) { Committer = committer };
+        new PgJournalStore(redo, world, options) { Committer = committer };
 
     private async Task<IReadOnlyList<RoomInfo>> ListAsync()
     {

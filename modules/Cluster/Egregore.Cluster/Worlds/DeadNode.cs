@@ -8,9 +8,12 @@ internal sealed class DeadNode : IFatalErrorHandler
 {
     public bool IsUnexpected(Exception exception) => exception is not (OperationCanceledException or TimeoutException);
 
-    public void OnFatalException(object? sender, string? context, Exception? exception)
+    public void OnFatalException(object? sender, string? context, Exception? exception) =>
+        Exit("the other nodes have declared this node dead");
+
+    public static void Exit(string why)
     {
-        Console.Error.WriteLine("error: the other nodes have declared this node dead, so it is shutting down");
+        Console.Error.WriteLine($"error: {why}, so it is shutting down");
         Environment.Exit(EgregoreEnvironmentException.ExitCode);
     }
 }

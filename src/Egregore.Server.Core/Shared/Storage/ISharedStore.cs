@@ -47,7 +47,19 @@ public readonly record struct KeyRange(byte[] From, byte[] To, int CountMax = in
 /// <param name="Position">The store's position before it.</param>
 /// <param name="End">The position after it.</param>
 /// <param name="Bytes">Its changes. A reply leaves them out of the record that its request has committed.</param>
-public readonly record struct LogRecord(long Position, long End, byte[] Bytes);
+public readonly record struct LogRecord(long Position, long End, byte[] Bytes)
+{
+    /// <summary>What it stores, and the worlds that wrote it. Null for a migration, which logs only its schema.</summary>
+    /// <exception cref="JournalStoreException">It is damaged.</exception>
+    public (IReadOnlyList<SharedEntry> Entries, IReadOnlyList<string> Worlds)? Read()
+    {
+        var log = ChangeLog.Read(this);
+        if (log.Changes.Exists(change => EntryKeys.Comparer.Equals(change.Key, EntryKeys.Schema)))
+            return null;
+        var entries = log.Changes.ConvertAll(change => new SharedEntry(change.Key, change.After));
+        return (entries, log.Worlds.ConvertAll(world => world.Name));
+    }
+}
 
 /// <summary>Changes that are stored together, or not at all.</summary>
 /// <param name="Record">The commit fails unless the store is at its position.</param>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using Egregore.Cluster;
+using Egregore.Cluster.Failovers;
 using Egregore.Cluster.Storage;
 using Egregore.Server;
 using Npgsql;
@@ -114,7 +115,7 @@ internal static class AccountLoads
     {
         var options = new ClusterOptions { Database = database };
         await using var data = (await ClusterDatabase.OpenAsync(options, seed: null, cancellation)).Data;
-        using var store = new PgSharedStore(data);
+        using var store = new PgSharedStore(new RedoLog(data));
         var step = ulong.MaxValue / (ulong)accounts;
         // Their items have negative keys, which automatic ones never reach.
         StoredRows.Fill(

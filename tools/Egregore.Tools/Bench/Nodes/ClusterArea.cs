@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Egregore.Cluster;
+using Egregore.Cluster.Failovers;
 using Egregore.Cluster.Storage;
 using Egregore.Server.Sqlite;
 using Egregore.World.Journal;
@@ -60,7 +61,8 @@ public sealed class ClusterArea : IBenchArea
         var (data, _, _) = await ClusterDatabase.OpenAsync(options, seed: null, cancellation).ConfigureAwait(false);
         await using (data.ConfigureAwait(false))
         {
-            var ours = await CommitAsync(context, world => new PgJournalStore(data, world, options))
+            var redo = new RedoLog(data);
+            var ours = await CommitAsync(context, world => new PgJournalStore(redo, world, options))
                 .ConfigureAwait(false);
             var peer = await CommitInSqliteAsync(context).ConfigureAwait(false);
             foreach (

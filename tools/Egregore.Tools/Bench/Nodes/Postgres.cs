@@ -48,6 +48,8 @@ public sealed class Postgres : IDisposable
     /// <summary>The data folder. Files next to it are also deleted on disposal.</summary>
     public string Data => Path.Combine(_folder, "data");
 
+    private string Standby => Path.Combine(_folder, "standby");
+
     /// <summary>The ids of its running processes. Linux only.</summary>
     public IReadOnlyList<int> ProcessIds()
     {
@@ -83,6 +85,26 @@ public sealed class Postgres : IDisposable
         _process = StartServer();
         WaitUntilReady();
     }
+
+    /// <summary>Makes a standby, which receives nothing that is written after this call.</summary>
+    public void CutOffStandby()
+    {
+        string[] source = ["-h", "127.0.0.1", "-p", $"{_port}", "-U", "egregore"];
+        Finish(Run("pg_basebackup", [.. source, "-D", Standby, "--checkpoint=fast", "--no-sync"]));
+        File.Create(Path.Combine(Standby, "standby.signal")).Dispose();
+    }
+
+    /// <summary>Kills the server, and starts the standby at its address. That is read-only until it is promoted.</summary>
+    public void SwitchToStandby()
+    {
+        Kill();
+        Directory.Delete(Data, recursive: true);
+        Directory.Move(Standby, Data);
+        Restart();
+    }
+
+    /// <summary>Ends the recovery of a standby, so that it accepts writes.</summary>
+    public void Promote() => Finish(Run("pg_ctl", "promote", "-D", Data));
 
     /// <summary>Returns a free port below the ephemeral range, and never the same one twice.</summary>
     public static int FreePort()
