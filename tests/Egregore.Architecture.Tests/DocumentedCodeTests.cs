@@ -63,9 +63,11 @@ public sealed partial class DocumentedCodeTests
 
     [Theory]
     [MemberData(nameof(Pages))]
-    public async Task The_code_of_a_page_compiles(string page)
+    public Task The_code_of_a_page_compiles(string page) =>
+        AssertCompilesAsync(page, File.ReadAllText(Path.Combine(Repository.Root, page)));
+
+    internal static async Task AssertCompilesAsync(string page, string text)
     {
-        var text = File.ReadAllText(Path.Combine(Repository.Root, page));
         Assert.NotEmpty(Block().Matches(text));
         var errors = Compile(page, text, out var compilation);
         Assert.True(errors.Length == 0, string.Join('\n', errors));
@@ -88,9 +90,11 @@ public sealed partial class DocumentedCodeTests
     [InlineData("docs/guides/shared-tables.md")]
     [InlineData("docs/guides/structure.md")]
     [InlineData("docs/guides/tasks.md")]
-    public async Task The_tests_in_a_guide_pass(string page)
+    public Task The_tests_in_a_guide_pass(string page) =>
+        RunTestsAsync(page, File.ReadAllText(Path.Combine(Repository.Root, page)));
+
+    internal static async Task RunTestsAsync(string page, string text)
     {
-        var text = File.ReadAllText(Path.Combine(Repository.Root, page));
         Assert.Empty(Compile(page, text, out var compilation));
         using var image = new MemoryStream();
         var dialogs = Regex
