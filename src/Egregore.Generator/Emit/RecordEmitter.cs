@@ -90,7 +90,12 @@ internal static class RecordEmitter
             );
         }
         code.Line("    ],");
-        var layout = SchemaLayout.Of(table) is { Length: > 0 } text ? $" {{ Layout = {CodeWriter.Quote(text)} }}" : "";
+        var initials = SchemaLayout.InitialsOf(table) is { Length: > 0 } all
+            ? $", Initials = {CodeWriter.Quote(all)}"
+            : "";
+        var layout = SchemaLayout.Of(table) is { Length: > 0 } text
+            ? $" {{ Layout = {CodeWriter.Quote(text)}{initials} }}"
+            : "";
         code.Line($"    0x{SchemaHash.Of(table):x16}ul){layout};");
     }
 

@@ -19,10 +19,29 @@ internal static class SchemaLayout
             return "";
         }
         var text = new StringBuilder();
+        foreach (var declaration in Within(table))
+        {
+            Write(text, declaration);
+        }
+        return text.ToString();
+    }
+
+    /// <summary>Writes <c>TableSchema.Initials</c>.</summary>
+    public static string InitialsOf(TableDeclaration table) =>
+        string.Concat(
+            from declaration in Within(table)
+            from field in FieldsOf(declaration)
+            where field.Initial.Length > 0
+            select $"{declaration.StoredName}|{field.Name}|{field.Initial};"
+        );
+
+    /// <summary>A table, and the declarations that it uses at any depth.</summary>
+    private static List<Declaration> Within(TableDeclaration table)
+    {
         var declarations = new List<Declaration> { table };
         for (var i = 0; i < declarations.Count; i++)
         {
-            foreach (var used in Write(text, declarations[i]))
+            foreach (var used in FieldsOf(declarations[i]).Select(DeclarationOf))
             {
                 if (used is not (null or UnionDeclaration) && !declarations.Contains(used))
                 {
@@ -30,11 +49,13 @@ internal static class SchemaLayout
                 }
             }
         }
-        return text.ToString();
+        return declarations;
     }
 
-    /// <summary>Writes one declaration, and returns the ones that it refers to.</summary>
-    private static IEnumerable<Declaration?> Write(StringBuilder text, Declaration declaration)
+    private static List<Field> FieldsOf(Declaration declaration) =>
+        (declaration as TableDeclaration)?.Fields ?? (declaration as StructDeclaration)?.Fields ?? [];
+
+    private static void Write(StringBuilder text, Declaration declaration)
     {
         switch (declaration)
         {
@@ -46,10 +67,10 @@ internal static class SchemaLayout
                     var number = value.Value.ToString(CultureInfo.InvariantCulture);
                     text.Append($"{number}|{value.Name}||||{Plain(value.RenamedFrom)};");
                 }
-                return [];
+                break;
             default:
                 var table = declaration as TableDeclaration;
-                var fields = table?.Fields ?? ((StructDeclaration)declaration).Fields;
+                var fields = FieldsOf(declaration);
                 text.Append($"{(table is null ? "struct" : "table")}|{declaration.StoredName}|{table?.Form?.Note};");
                 for (var i = 0; i < fields.Count; i++)
                 {
@@ -61,7 +82,7 @@ internal static class SchemaLayout
                         .Append(field.IsValue ? "v" : "")
                         .Append($"|{Plain(field.RenamedFrom)};");
                 }
-                return fields.Select(DeclarationOf);
+                break;
         }
     }
 

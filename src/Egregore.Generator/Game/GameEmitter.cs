@@ -118,6 +118,7 @@ internal static partial class GameEmitter
             {
                 fields[i].Property = type.Members[i].Name;
                 fields[i].IsKey = type.Members[i].IsKey;
+                fields[i].Initial = type.Members[i].Initial;
                 fields[i].RenamedFrom = type.Members[i].RenamedFrom;
             }
             if (declaration is EnumDeclaration values)

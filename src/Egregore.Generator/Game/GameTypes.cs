@@ -84,6 +84,7 @@ internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
         {
             RenamedFrom = Symbols.RenamedFrom(part.Symbol),
             DefaultString = DefaultOf(part) as string ?? "",
+            Initial = InitialValue.Of(part, isInStruct: false),
         };
         var refusal = GameNames.Refusal(part.Name);
         var name = refusal is null ? NameOf(type, place) : Fail(GameErrorKind.Name, place, refusal);
@@ -259,6 +260,7 @@ internal sealed class GameTypes(INamedTypeSymbol game, List<GameError> errors)
             .. parts.Select(part => new MemberModel(part.Member, false)
             {
                 RenamedFrom = Symbols.RenamedFrom(part.Symbol),
+                Initial = InitialValue.Of(part, isInStruct: true),
             }),
         ];
     }

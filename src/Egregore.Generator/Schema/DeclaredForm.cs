@@ -24,6 +24,9 @@ internal sealed record MemberModel(string Name, bool IsNullable)
     /// <summary>The default of a string; empty if it has none.</summary>
     public string DefaultString { get; init; } = "";
 
+    /// <summary>Its value in a new record or struct, as <c>InitialValue</c> writes it.</summary>
+    public string Initial { get; init; } = "";
+
     /// <summary>Code that gets it from <c>value</c>; null if it is a member of that name.</summary>
     public string? Getter { get; init; }
 

@@ -304,6 +304,9 @@ internal sealed class Field
     /// <summary>Earlier names that a game's code declares, separated by commas.</summary>
     public string RenamedFrom { get; set; } = "";
 
+    /// <inheritdoc cref="MemberModel.Initial"/>
+    public string Initial { get; set; } = "";
+
     /// <summary>Offset within a struct.</summary>
     public int Offset { get; set; }
 

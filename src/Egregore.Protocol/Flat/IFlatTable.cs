@@ -50,6 +50,12 @@ public sealed record TableSchema(string Name, ImmutableArray<FieldSchema> Fields
     public string Layout { get; init; } = "";
 
     /// <summary>
+    /// The members of nested types that are not zero or empty in a new value, each as <c>type|member|value;</c>. The
+    /// value is <c>?</c> if it is no constant. Only a migration to this version needs them, so they are not stored.
+    /// </summary>
+    public string Initials { get; init; } = "";
+
+    /// <summary>
     /// Only the type's name, since the generated method would add unused code to every page's download.
     /// </summary>
     public override string ToString() => nameof(TableSchema);

@@ -54,7 +54,7 @@ public sealed class GameLayouts
         var length = writer.Length;
         foreach (var reducer in reducers)
         {
-            Add($"reducer {reducer.Name}", reducer.Arguments);
+            Add($"reducer {reducer.Name}", reducer.Arguments, isFromClient: true);
             Add($"return value of {reducer.Name}", reducer.IsInternal ? null : reducer.Result);
         }
         foreach (var table in tables)
@@ -63,11 +63,15 @@ public sealed class GameLayouts
             Add($"event {declared.Name}", declared.Schema);
         Bytes = writer.Written[..length];
 
-        void Add(string name, TableSchema? schema, int version = 1)
+        void Add(string name, TableSchema? schema, int version = 1, bool isFromClient = false)
         {
             if (schema is null)
                 return;
-            (_parts[name] = new Part(TypeLayout.EntriesOf(schema), (ulong)version)).Write(name, writer, numbers);
+            _parts[name] = new Part(TypeLayout.EntriesOf(schema), (ulong)version)
+            {
+                Received = isFromClient ? schema : null,
+            };
+            _parts[name].Write(name, writer, numbers);
             length = writer.Length <= BytesMax ? writer.Length : length;
         }
     }
@@ -126,6 +130,9 @@ public sealed class GameLayouts
     {
         private readonly uint _hash = JournalFormat.Crc32C(Encoding.UTF8.GetBytes(string.Join(';', entries)));
 
+        /// <summary>For what clients send: an older one would send zero for a member that has an initializer.</summary>
+        public TableSchema? Received { get; init; }
+
         public bool Accepts(uint otherHash, ulong otherVersion, List<string> others) =>
             otherVersion == version && (otherHash == _hash || CanExchange(others));
 
@@ -151,6 +158,9 @@ public sealed class GameLayouts
             others.Count <= entries.Length + ExtraEntriesMax
             && CharsOf(others) <= CharsOf(entries) + ExtraCharsMax
             && TypeLayout.Parse(others) is { } other
-            && LayoutComparison.CanExchange(other, TypeLayout.Parse(entries)!);
+            && LayoutComparison.CanExchange(
+                other,
+                Received is null ? TypeLayout.Parse(entries)! : TypeLayout.Of(Received)
+            );
     }
 }

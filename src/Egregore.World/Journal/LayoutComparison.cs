@@ -155,12 +155,10 @@ internal sealed class LayoutComparison(string table)
         }
         foreach (var field in now.Live.Where(field => !IsDecided && old.At(field.Number) is null))
         {
-            if (!field.IsRequired)
-                Add(SchemaStepKind.AddField, $"{prefix}{field.Name}: {(IsBrief ? "" : Type(now, field))}");
-            else if (HasDefault(now, field, []))
-                Widen($"{prefix}{Name(field)} is new, and gets default values");
-            else
-                Refuse($"stored rows have no value for the new field {prefix}{Name(field)}: make it nullable");
+            if (field.IsRequired || field.Initial.Length > 0 || old.Kind != now.Kind)
+                Fill(now, field, prefix + Name(field));
+            else if (!IsBrief)
+                Add(SchemaStepKind.AddField, $"{prefix}{field.Name}: {Type(now, field)}, {OldRowsGet(now, field)}");
         }
 
         string Name(MemberLayout field) => isCall ? Camel(field.Name) : Pascal(field.Name);
@@ -180,6 +178,42 @@ internal sealed class LayoutComparison(string table)
         member.Name == was.Name
         || member.WasNamed(was.Name)
         || (now.IsTuple && now.Named(was.Name) is null && old.Named(member.Name) is null);
+
+    /// <summary>Converts the rows, to store the value of a new field in them.</summary>
+    private void Fill(TypeLayout owner, MemberLayout field, string name)
+    {
+        var computed = field.IsComputed ? name : FindComputed(owner, field, []);
+        if (!HasDefault(owner, field, []))
+        {
+            Refuse($"stored rows have no value for the new field {name}: make it nullable");
+        }
+        else if (computed is not null)
+        {
+            Refuse(
+                $"{computed} is new, and its value is not a constant in the game's own code, so old rows cannot get "
+                    + "it. Give it a constant or no initializer, or convert the rows in a [Migration] method"
+            );
+        }
+        else
+        {
+            Widen($"{name} is new, {(IsBrief ? "" : OldRowsGet(owner, field))}");
+        }
+    }
+
+    private static string OldRowsGet(TypeLayout owner, MemberLayout field) =>
+        $"and old rows get {StoredRecord.DescribeNew(owner, field)}";
+
+    /// <summary>A member without a constant value, within the record that a new field gets; null if none.</summary>
+    private static string? FindComputed(TypeLayout owner, MemberLayout field, HashSet<string> seen)
+    {
+        if (!field.IsRequired || field.IsVector || owner.TypeOf(field) is not { } type || !seen.Add(type.Name))
+            return null;
+        return type
+            .Live.Select(one =>
+                one.IsComputed ? $"{Type(type.Name)}.{Pascal(one.Name)}" : FindComputed(type, one, seen)
+            )
+            .FirstOrDefault(name => name is not null);
+    }
 
     /// <summary>A union has no default, and neither has a record that must contain a union or itself.</summary>
     private static bool HasDefault(TypeLayout owner, MemberLayout field, Dictionary<string, bool> known)
@@ -256,12 +290,11 @@ internal sealed class LayoutComparison(string table)
     {
         var pairs = old.Members.Zip(now.Members, (was, field) => (Was: was, Now: field)).ToArray();
         var renamed = Array.FindAll(pairs, pair => !IsSuccessor(old, pair.Was, now, pair.Now));
-        var added = now.Members.Skip(old.Members.Count).Select(field => Pascal(field.Name)).ToArray();
         var fits = old.Members.Count == pairs.Length && pairs.All(pair => CompareValues(old, pair.Was, now, pair.Now));
         if (fits && renamed.Length == 0)
         {
-            if (added.Length > 0)
-                Widen($"{Type(now.Name)} gets {string.Join(", ", added)}, as zeros");
+            foreach (var field in now.Members.Skip(old.Members.Count).TakeWhile(_ => !IsDecided))
+                Fill(now, field, $"{Type(now.Name)}.{Pascal(field.Name)}");
             return;
         }
         var renames = renamed.Select(pair => Rename(Pascal(pair.Was.Name), Pascal(pair.Now.Name)));

@@ -29,8 +29,17 @@ internal sealed record TypeLayout(string Kind, string Name, string Note, Diction
     public int Slots => Members.Count == 0 ? 0 : Members.Max(member => (int)member.Number) + 1;
 
     /// <summary>The layout of a table's rows.</summary>
-    public static TypeLayout Of(TableSchema schema) =>
-        Parse(EntriesOf(schema)) ?? throw new InvalidOperationException($"The layout of {schema.Name} is malformed.");
+    public static TypeLayout Of(TableSchema schema)
+    {
+        var root = Parse(EntriesOf(schema))
+            ?? throw new InvalidOperationException($"The layout of {schema.Name} is malformed.");
+        foreach (var entry in schema.Initials.Split(';', StringSplitOptions.RemoveEmptyEntries))
+        {
+            var parts = entry.Split('|');
+            root.Types[parts[0]].Named(parts[1])!.Initial = parts[2];
+        }
+        return root;
+    }
 
     /// <summary>The entries of a layout's text. A schema has no text if its fields say everything.</summary>
     public static string[] EntriesOf(TableSchema schema)
@@ -138,6 +147,12 @@ internal sealed record MemberLayout(
     string[] RenamedFrom
 )
 {
+    /// <summary>Its value in a new record or struct; see <see cref="TableSchema.Initials"/>.</summary>
+    public string Initial { get; set; } = "";
+
+    /// <summary>Whether that value is no constant, so that old records cannot get it.</summary>
+    public bool IsComputed => Initial == "?";
+
     public bool IsKey => Marks.Contains('k');
 
     public bool IsRequired => Marks.Contains('r');

@@ -23,7 +23,7 @@ public sealed class SchemaPlanTests
             ],
             preview.Steps.Select(step => (step.Kind, step.Table)).OrderBy(step => step.Table)
         );
-        Assert.Contains("AddField: block: light: int", preview.Preview());
+        Assert.Contains("AddField: block: light: int, and old rows get 15", preview.Preview());
         var recovered = WorldRecovery.Open(later, world.Store, new Output());
         var block = Assert.Single(recovered.Transactor.Db.Table<Two.Block, long>().Rows);
         Assert.Equal((5L, (byte)2, 15), (block.Key, block.Kind, block.Light));

@@ -34,7 +34,16 @@ internal sealed class StoredRecord(TypeLayout type, object?[] values)
             if (values[i] is { } value && (type.IsUnion ? target.CaseFor(type, was) : was)?.Number == member.Number)
                 return value;
         }
-        return null;
+        return member.Initial.Length > 0 && type.At(member.Number) is null ? InitialOf(target, member) : null;
+    }
+
+    /// <summary>Formats the value that old records get for a new field.</summary>
+    public static string DescribeNew(TypeLayout owner, MemberLayout field)
+    {
+        var value = field.Initial.Length > 0 ? InitialOf(owner, field) : DefaultOf(owner, field);
+        if (value == Empty && owner.TypeOf(field) is { } record)
+            value = Read(record, Empty.Write(record));
+        return value is "" ? "\"\"" : new StoredRecord(owner, []).Describe(field, value);
     }
 
     /// <summary>Passes some of the fields as a method's arguments. Those without a source get their default.</summary>
@@ -141,6 +150,9 @@ internal sealed class StoredRecord(TypeLayout type, object?[] values)
         : FieldShape.Of(field.Type, owner) is not { } shape ? Empty
         : shape.IsStruct ? shape.Read(new byte[shape.Size])
         : shape.Parse(owner.DefaultOf(field));
+
+    private static object InitialOf(TypeLayout owner, MemberLayout field) =>
+        FieldShape.Of(field.Type, owner)?.Parse(field.Initial) ?? Unquote(field.Initial);
 
     /// <summary>Reads the default of a string, which is in quotes and has only <c>\uXXXX</c> for escapes.</summary>
     private static string Unquote(string literal)
