@@ -12,8 +12,8 @@ public abstract partial class Game
     public virtual int SaveSlots => 0;
 
     /// <summary>
-    /// The largest room that fits into a slot, 16,384 to 16,777,216 bytes. All slots together are limited by the
-    /// server's option <c>Shared:SavesMiBMax</c>. Default 262,144.
+    /// The largest room that fits into a slot, 16,384 to 16,777,216 bytes. The server can limit all slots
+    /// together with <c>Shared:SavesMiBMax</c>. Default 262,144.
     /// </summary>
     public virtual int SaveBytesMax => 256 << 10;
 

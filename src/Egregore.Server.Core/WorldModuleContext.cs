@@ -127,6 +127,8 @@ internal sealed class WorldModuleContext(GuardedModule module, ModuleAccess part
 
     public int BytesQueued(PeerId player) => _sessions.Find(player)?.Connection?.BytesWaiting ?? 0;
 
+    public bool TryChargeAddress(PeerId player) => parts.Shared?.TryChargeAddress(player) == true;
+
     public ReadOnlySpan<byte> MotionState(PeerId player) => parts.Seats.FindLocal(player)?.State;
 
     public void Wake() => parts.Loop.Wake();

@@ -2,6 +2,7 @@ using Egregore.Games;
 using Egregore.Internal;
 using Egregore.Protocol;
 using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Shared;
 using Egregore.Server.Core.Tests.Support;
 using Egregore.Testing;
 using Egregore.World;
@@ -199,6 +200,20 @@ public sealed partial class SaveTests
                 "no space for more saves",
                 Assert.Throws<ReducerRejectedException>(() => players[5].Call(Cellar.Calls.Save(0, ""))).Message
             );
+    }
+
+    [Fact]
+    public void The_saves_of_other_players_never_stop_a_player_from_saving()
+    {
+        var world = new TestWorld<Cellar>();
+        var ada = world.Join("Ada");
+        // As if 4,096 players had each filled a slot of the default size.
+        var shared = world.Server!.Shared!;
+        shared.Change(_ => shared.Rows.Cache.Write(new(EntryKeys.SaveBytes, null, EntryKeys.Number(1 << 30))));
+
+        ada.Call(Cellar.Calls.Save(0, "Mine"));
+
+        Assert.True(ada.Call(Cellar.Calls.Forget(0)));
     }
 
     [Fact]

@@ -96,6 +96,13 @@ public interface IWorldModuleContext
     /// <summary>The bytes in a player's send queue, for backpressure; 0 if the player is not connected.</summary>
     int BytesQueued(PeerId player);
 
+    /// <summary>
+    /// Takes one of the 100 shared rows a day that a player's address may add, in all worlds of this server together.
+    /// Keys are free, so ask before you store something for a player without a history. False if none is left, if the
+    /// player is not here, or if the game has no shared tables.
+    /// </summary>
+    bool TryChargeAddress(PeerId player);
+
     /// <summary>A player's last validated motion state; empty if there is none.</summary>
     ReadOnlySpan<byte> MotionState(PeerId player);
 

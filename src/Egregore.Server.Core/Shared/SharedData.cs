@@ -13,10 +13,16 @@ namespace Egregore.Server.Core.Shared;
 /// </summary>
 internal sealed partial class SharedData : IDisposable
 {
-    // In an hour, one address may add this fraction of the space for saves, or else fill the slots of a few players.
+    // In an hour, one address may add this much to the saves, or this fraction of their limit if they have one. It may
+    // always fill the slots of a few players.
+    private const int SaveShareBytes = 8 << 20;
     private const int SaveShares = 64;
     private const int SavingPlayersMin = 4;
     private const double SaveShareSeconds = 3_600;
+
+    // How many things one address may have modules store in a day, for players whose keys have cost nothing.
+    private const double DailyAllowance = 100;
+    private const double DaySeconds = 86_400;
 
     /// <summary>How long a call waits for its rows or for the write lease, before it is refused.</summary>
     public const int WaitMsMax = 10_000;
@@ -27,6 +33,7 @@ internal sealed partial class SharedData : IDisposable
     private readonly ISharedStore _store;
     private readonly long _saveBytesMax;
     private readonly AddressRate _saveGrowth;
+    private readonly AddressRate _allowance;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly Lock _opening = new();
@@ -51,12 +58,13 @@ internal sealed partial class SharedData : IDisposable
         _store = store;
         _time = time;
         _log = log;
-        _saveBytesMax = (long)options.Shared.SavesMiBMax << 20;
+        _saveBytesMax = options.Shared.SavesMiBMax == 0 ? long.MaxValue : (long)options.Shared.SavesMiBMax << 20;
         var shareBytes = Math.Max(
-            _saveBytesMax / SaveShares,
+            options.Shared.SavesMiBMax == 0 ? SaveShareBytes : _saveBytesMax / SaveShares,
             SavingPlayersMin * game.SaveSlots * (long)game.SaveBytesMax
         );
         _saveGrowth = new AddressRate(shareBytes / SaveShareSeconds, SaveShareSeconds, time);
+        _allowance = new AddressRate(DailyAllowance / DaySeconds, DaySeconds, time);
         Rows = new SharedRows(SharedSchema.Define(game, options.Seed), options.Shared.RowsMax);
         Sync = new SharedSync(Gate, Rows, store, options.Shared.PollMs, time, scheduler, log);
     }
@@ -197,6 +205,9 @@ internal sealed partial class SharedData : IDisposable
         if (addressOf(new PeerId(part.High, part.Low)) is { } address && !_saveGrowth.TryTake(address, bytes))
             throw new ReducerRejectedException("Too many new saves have come from this address. Try again later.");
     }
+
+    /// <inheritdoc cref="Egregore.Modules.IWorldModuleContext.TryChargeAddress"/>
+    public bool TryCharge(string address) => _allowance.TryTake(address);
 
     /// <summary>Logs an error, at most once a second. Hold <see cref="Gate"/>.</summary>
     public void Report(string failure)

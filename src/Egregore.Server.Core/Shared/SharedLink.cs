@@ -173,6 +173,9 @@ internal sealed class SharedLink : ISharedTables
         return name;
     }
 
+    /// <inheritdoc cref="Egregore.Modules.IWorldModuleContext.TryChargeAddress"/>
+    public bool TryChargeAddress(PeerId player) => AddressOf(player) is { } address && _shared.TryCharge(address);
+
     /// <summary>Makes the open transaction wait for a commit.</summary>
     public void DependOn(SharedCommit? commit) => _dependency = SharedCommit.Later(_dependency, commit);
 

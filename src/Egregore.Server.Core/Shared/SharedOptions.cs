@@ -13,11 +13,11 @@ public sealed record SharedOptions
     public int RowsMax { get; init; } = 10_000;
 
     /// <summary>
-    /// The size of all players' save slots together, in MiB. Above it, a save is rejected unless it replaces one
-    /// that is at least as large.
+    /// A limit for all players' save slots together, in MiB; 0 for none. Above it, a save is rejected unless it
+    /// replaces one that is at least as large.
     /// </summary>
-    [Range(1, 1_048_576)]
-    public int SavesMiBMax { get; init; } = 512;
+    [Range(0, 1_048_576)]
+    public int SavesMiBMax { get; init; }
 
     /// <summary>How often a node of a cluster reads the changes of the other nodes, in milliseconds.</summary>
     [Range(10, 60_000)]

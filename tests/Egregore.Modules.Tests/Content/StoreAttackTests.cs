@@ -96,6 +96,34 @@ public sealed class StoreAttackTests
     }
 
     [Fact]
+    public void In_a_full_store_each_player_still_has_a_quota_and_no_more()
+    {
+        Share(_world.Join("Eve", room: "eve"), "Club", count: 8);
+        Assert.Equal(5, _world.Rows<ContentAsset>().Count);
+        AddAsset(1);
+
+        Share(_world.Join("Ada", room: "ada"), "Axe", count: 6);
+        Share(Established("Bob"), "Bow", count: 6);
+
+        Assert.Equal(5 + 1 + 5 + 6, _world.Rows<ContentAsset>().Count);
+    }
+
+    [Fact]
+    public void New_keys_from_one_address_share_an_allowance_in_a_full_store()
+    {
+        for (var key = 0; key < 23; key++)
+        {
+            var eve = _world.Add("Eve", $"room-{key}", network: null, _world.Random.NextKey(), address: "198.19.0.1");
+            Share(eve.WaitUntilJoined(), $"Club {key}", count: 5);
+            eve.Leave();
+        }
+
+        Assert.Equal(3 + 100, _world.Rows<ContentAsset>().Count);
+        Share(_world.Join("Ada", room: "ada"), "Axe", count: 1);
+        Assert.Equal(3 + 100 + 1, _world.Rows<ContentAsset>().Count);
+    }
+
+    [Fact]
     public void A_new_contest_does_not_displace_a_running_one()
     {
         var ada = Established("Ada");
@@ -124,6 +152,15 @@ public sealed class StoreAttackTests
         var player = _world.Join(name);
         player.Call(Armoury.Calls.Win());
         return player;
+    }
+
+    private void Share(TestPlayer author, string name, int count)
+    {
+        for (var damage = 1; damage <= count; damage++)
+        {
+            author.Share(new(name, damage));
+            _world.Advance(seconds: 3);
+        }
     }
 
     private string AddAsset(int damage) => _world.Call(Calls.AddAsset(Armoury.Weapons.Encode(new("Pike", damage))));

@@ -12,7 +12,8 @@ public sealed record ContentOptions
     public int LibraryMax { get; init; } = 2_000;
 
     /// <summary>
-    /// The maximum number of assets that the server stores. Newcomers can fill half of that. Default 5,000.
+    /// The number of stored assets at which newcomers are held to their own quota of 5 each. That also happens when
+    /// their assets are half as many. Established players can always store 100 each. Default 5,000.
     /// </summary>
     public int StoredMax { get; init; } = 5_000;
 

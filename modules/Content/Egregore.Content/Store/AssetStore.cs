@@ -10,6 +10,7 @@ internal sealed class AssetStore(IWorldModuleContext world, ContentOptions optio
 {
     private const int FoundMax = 60;
     private const int PerAuthorMax = 100;
+    private const int PerNewcomerMin = 5;
     private const int ReportsMax = 2_000;
     private const int ReportsPerPlayerMax = 20;
 
@@ -34,18 +35,20 @@ internal sealed class AssetStore(IWorldModuleContext world, ContentOptions optio
                 .ToImmutableArray()
         );
 
-    /// <summary>Returns why there is no room for another asset of an author, or null.</summary>
-    public string? CheckCapacity(PeerId author, Voters voters) =>
-        world.ReadShared(db =>
-        {
-            var assets = Assets(db);
-            if (assets.Where("author", author).Count >= PerAuthorMax)
-                return $"The server stores at most {PerAuthorMax} assets per player.";
-            var isFull =
-                assets.Count >= options.StoredMax
-                || (!voters.Has(author) && assets.Rows.Count(one => !IsBacked(one, voters)) >= options.StoredMax / 2);
-            return isFull ? "The server has no room for more assets. Contact its operator." : null;
-        });
+    /// <summary>Returns why an author cannot store another asset, or null. Nobody else can use up its quota.</summary>
+    public string? CheckCapacity(PeerId author, Voters voters)
+    {
+        var own = world.ReadShared(db => Assets(db).Where("author", author).Count);
+        if (own >= PerAuthorMax)
+            return $"The server stores at most {PerAuthorMax} assets per player.";
+        if (voters.Has(author) || HasSpareRoom(voters))
+            return null;
+        if (own >= PerNewcomerMin)
+            return $"The server stores {PerNewcomerMin} assets of a new player. Play on to earn room for more.";
+        return world.TryChargeAddress(author)
+            ? null
+            : "Too many new assets have come from this address. Try again later.";
+    }
 
     /// <summary>Returns why a report cannot be filed, or null. Newcomers can fill half of the queue.</summary>
     public string? CheckReport(ulong asset, PeerId player, Voters voters) =>
@@ -74,6 +77,12 @@ internal sealed class AssetStore(IWorldModuleContext world, ContentOptions optio
             db.Table<ContentReport, string>().Count,
             db.Table<ContentTakedown, ulong>().Count
         ));
+
+    private bool HasSpareRoom(Voters voters) =>
+        world.ReadShared(db =>
+            Assets(db).Count < options.StoredMax
+            && Assets(db).Rows.Count(one => !IsBacked(one, voters)) < options.StoredMax / 2
+        );
 
     /// <summary>Whether the game itself or an established player has made it.</summary>
     private static bool IsBacked(ContentAsset asset, Voters voters) =>
