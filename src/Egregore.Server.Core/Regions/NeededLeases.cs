@@ -111,5 +111,8 @@ internal sealed class NeededLeases
         }
 
         public void Write(object? before, object? after) => source.Write(before, after);
+
+        // Other regions hold some of the rows, and learn of changes row by row.
+        public bool TryClear() => false;
     }
 }

@@ -77,7 +77,11 @@ internal sealed class RowCopy(SharedRows rows)
     private List<object> Scan(Table table, KeyRange range)
     {
         if (table.Source is not null)
-            return rows.Cache.Scan(range).ConvertAll(entry => StoredRow.Decode(table, entry.Value!));
+        {
+            var entries = rows.Cache.Scan(rows.GenerationOf(table).Move(range));
+            return entries.ConvertAll(entry => StoredRow.Decode(table, entry.Value!));
+        }
+
         // A table that stays in memory bypasses the cache.
         return
         [

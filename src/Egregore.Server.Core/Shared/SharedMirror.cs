@@ -124,6 +124,8 @@ internal sealed class SharedMirror
                 _current.Clear();
             if (next.Commit is { State: CommitState.Failed or CommitState.Unknown })
                 continue;
+            foreach (var source in next.Cleared)
+                _transactor.Db.Tables[source.Definition.Ordinal].DeleteAll();
             foreach (var (source, before, after) in next.Changes)
             {
                 var table = _transactor.Db.Tables[source.Definition.Ordinal];

@@ -15,7 +15,10 @@ internal sealed class SharedRows
     // What a part of a save takes beside its bytes: the row, its key and its index entries.
     private const int SavePartBytesEstimate = 512;
 
-    private readonly Table[] _onDemand;
+    // Deleting this many entries holds the gate for a few milliseconds.
+    private const int SweptAtOnceMax = 1_000;
+
+    private readonly OrderedDictionary<Table, OnDemandTable> _onDemand = [];
 
     // By ordinal: the last commit of this node that has changed a table, and the number of its changes.
     private readonly SharedCommit?[] _writtenBy;
@@ -26,10 +29,9 @@ internal sealed class SharedRows
     {
         Db = new Database(definition) { SharedRowsMax = rowsMax };
         var stored = Db.Tables.ToArray().Where(table => SharedSchema.IsStored(table.Definition)).ToArray();
-        _onDemand = Array.FindAll(stored, table => table.Definition.LoadsOnDemand);
-        Resident = [.. stored.Except(_onDemand)];
-        foreach (var table in _onDemand)
-            table.Source = new OnDemandTable(table, Cache, () => ++LastStamp);
+        Resident = Array.FindAll(stored, table => !table.Definition.LoadsOnDemand);
+        foreach (var table in stored.Except(Resident))
+            table.Source = _onDemand[table] = new OnDemandTable(table, Cache, () => ++LastStamp);
         (_writtenBy, _versions) = (new SharedCommit?[Db.Tables.Length], new long[Db.Tables.Length]);
     }
 
@@ -42,6 +44,16 @@ internal sealed class SharedRows
 
     /// <summary>The tables that are in memory as a whole.</summary>
     public Table[] Resident { get; }
+
+    /// <summary>What <see cref="Reset"/> needs: the rows of each resident table, and then the others' heads.</summary>
+    public IEnumerable<KeyRange> InitialRanges =>
+        Resident
+            .Select(table => EntryKeys.Of(table.Definition.Id, EntryKeys.Row))
+            .Concat(_onDemand.Values.Select(table => table.Generation.HeadKey))
+            .Select(prefix => EntryKeys.Under(prefix));
+
+    /// <summary>Whether the store may still have entries of rows that were cleared.</summary>
+    public bool NeedsSweep => _onDemand.Values.Any(static table => table.HasEarlierEntries);
 
     /// <summary>The last changes. Each world's mirror follows the links from here, without the lock.</summary>
     public SharedChanges Newest => _newest;
@@ -67,6 +79,16 @@ internal sealed class SharedRows
 
     /// <summary>Changes whenever a table does.</summary>
     public long VersionOf(TableDefinition table) => _versions[table.Ordinal];
+
+    public TableGeneration GenerationOf(Table table) => _onDemand[table].Generation;
+
+    /// <summary>Deletes some entries of cleared rows, in the open transaction. It may miss them.</summary>
+    public void Sweep()
+    {
+        var table = _onDemand.Values.First(static table => table.HasEarlierEntries);
+        foreach (var entry in table.FindEarlierEntries(SweptAtOnceMax))
+            Cache.Write(new EntryChange(entry.Key, entry.Value, null));
+    }
 
     public void Begin(long nowMs)
     {
@@ -102,8 +124,10 @@ internal sealed class SharedRows
             byte[]? Encode(object? row) => row is null ? null : StoredRow.Encode(table, row);
         }
 
-        Publish(Db.Changes, commit);
+        Db.Cleared.ForEach(table => _writtenBy[table.Definition.Ordinal] = commit);
+        Publish(Db.Changes, Db.Cleared, commit);
         Db.Changes.Clear();
+        Db.Cleared.Clear();
         Cache.Begin();
     }
 
@@ -112,23 +136,34 @@ internal sealed class SharedRows
     {
         Db.Reads = null;
         Db.Abort();
+        // Only clearing changes a generation, and the first write of a head has the value from before.
+        if (Db.Cleared.Count > 0)
+            FollowHeads(Cache.Writes.Reverse().Select(change => change.Inverse));
+        Db.Cleared.Clear();
         Cache.Abort();
-        foreach (var table in _onDemand)
+        foreach (var table in _onDemand.Keys)
             table.Unload();
     }
 
     /// <summary>Takes over another node's commit.</summary>
     /// <exception cref="JournalStoreException">A row is damaged.</exception>
-    public void Follow(IEnumerable<EntryChange> changes) => Publish(Apply(changes), commit: null);
+    public void Follow(List<EntryChange> changes)
+    {
+        var cleared = FollowHeads(changes);
+        Publish(Apply(changes), cleared, commit: null);
+    }
 
     /// <summary>Reverts a commit of this node. Only worlds that depend on it have mirrored it.</summary>
     public void Undo(SharedCommit commit)
     {
-        foreach (var change in Apply(commit.Changes.Select(change => change.Inverse)))
-            _versions[change.Table.Definition.Ordinal]++;
+        var changes = commit.Changes.Select(change => change.Inverse);
+        foreach (var table in FollowHeads(changes).Concat(Apply(changes).Select(change => change.Table)))
+            _versions[table.Definition.Ordinal]++;
+        foreach (var table in _onDemand.Values)
+            table.RestartSweep();
     }
 
-    /// <summary>Forgets everything, and starts again from the rows of the <see cref="Resident"/> tables.</summary>
+    /// <summary>Forgets everything, and starts again from the entries of the <see cref="InitialRanges"/>.</summary>
     /// <exception cref="JournalStoreException">A row is damaged.</exception>
     public void Reset(IReadOnlyList<List<SharedEntry>> rows)
     {
@@ -139,10 +174,43 @@ internal sealed class SharedRows
             entries.ForEach(entry => table.Put(StoredRow.Decode(table, entry.Value!)));
         }
 
+        foreach (var (table, head) in _onDemand.Values.Zip(rows.Skip(Resident.Length)))
+        {
+            table.Follow(head.FirstOrDefault().Value);
+            table.RestartSweep();
+        }
+
         for (var i = 0; i < _versions.Length; i++)
             _versions[i]++;
         _newest = _newest.Next = new SharedChanges([], null) { IsReset = true };
     }
+
+    /// <summary>Returns the tables whose generation these changes change.</summary>
+    private List<Table> FollowHeads(IEnumerable<EntryChange> changes)
+    {
+        List<Table> changed = [];
+        foreach (var (key, _, after) in changes)
+        {
+            if (
+                key is [.., EntryKeys.RowCount]
+                && TableOf(key) is { } table
+                && _onDemand.TryGetValue(table, out var stored)
+                && EntryKeys.Comparer.Equals(key, stored.Generation.HeadKey)
+                && stored.Follow(after)
+            )
+            {
+                changed.Add(table);
+            }
+        }
+
+        return changed;
+    }
+
+    // Another version of the game may have more tables.
+    private Table? TableOf(byte[] key) => EntryKeys.TableOf(key) is { } id ? Db.FindDurable(id) : null;
+
+    private bool IsRow(Table table, byte[] key) =>
+        _onDemand.TryGetValue(table, out var stored) ? stored.IsRow(key) : EntryKeys.TableOfRow(key) is not null;
 
     private List<RowChange> Apply(IEnumerable<EntryChange> changes)
     {
@@ -150,8 +218,7 @@ internal sealed class SharedRows
         foreach (var (key, before, after) in changes)
         {
             Cache.Update(key, after);
-            // Another version of the game may have more tables.
-            if (EntryKeys.TableOfRow(key) is not { } id || Db.FindDurable(id) is not { } table)
+            if (TableOf(key) is not { } table || !IsRow(table, key))
                 continue;
             var change = new RowChange(table, Decode(before), Decode(after));
             rows.Add(change);
@@ -166,12 +233,15 @@ internal sealed class SharedRows
         return rows;
     }
 
-    private void Publish(List<RowChange> changes, SharedCommit? commit)
+    private void Publish(List<RowChange> changes, List<Table> cleared, SharedCommit? commit)
     {
         foreach (var change in changes)
             _versions[change.Table.Definition.Ordinal]++;
-        if (changes.FindAll(static change => change.Table.Definition.Mirroring != Mirroring.None) is [_, ..] mirrored)
-            _newest = _newest.Next = new SharedChanges(mirrored, commit);
+        foreach (var table in cleared)
+            _versions[table.Definition.Ordinal]++;
+        var mirrored = changes.FindAll(static change => change.Table.Definition.Mirroring != Mirroring.None);
+        if (mirrored.Count + cleared.Count > 0)
+            _newest = _newest.Next = new SharedChanges(mirrored, commit) { Cleared = [.. cleared] };
     }
 }
 
@@ -185,6 +255,9 @@ internal sealed class SharedChanges(List<RowChange> changes, SharedCommit? commi
     public List<RowChange> Changes => changes;
 
     public SharedCommit? Commit => commit;
+
+    /// <summary>The tables that lose all their rows before these changes.</summary>
+    public Table[] Cleared { get; init; } = [];
 
     /// <summary>Whether changes were missed before this point, so that mirrors have to load their rows again.</summary>
     public bool IsReset { get; init; }

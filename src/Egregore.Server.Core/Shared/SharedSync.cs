@@ -30,6 +30,7 @@ internal sealed partial class SharedSync
     private const int RetryMs = 100;
     private const int ProbeEveryMs = 500;
     private const int EvictEveryMs = 1_000;
+    private const int SweepEveryMs = 20;
 
     // How long it tries to learn the outcome of a commit, before the worlds that depend on it stop.
     private const int DoubtMsMax = 20_000;
@@ -232,6 +233,7 @@ internal sealed partial class SharedSync
         var pauseMs =
             WriteProblem is not null ? RetryMs
             : _store.IsCluster ? (_lease == Lease.None ? _pollMs : HolderPollMs)
+            : _rows.NeedsSweep ? SweepEveryMs
             : _rows.Cache.Count > 0 ? EvictEveryMs
             : -1;
         _dueMs = pauseMs < 0 || _hasEnded ? long.MaxValue : NowMs + pauseMs;
@@ -273,6 +275,8 @@ internal sealed partial class SharedSync
 
     private SharedRequest NextRequest()
     {
+        if (WriteProblem is null && _rows.NeedsSweep)
+            Sweep();
         var nowMs = NowMs;
         var isIdle = nowMs - _writtenMs >= LingerMs;
         // An empty commit finds out whether the store can be written again.
@@ -297,6 +301,22 @@ internal sealed partial class SharedSync
             Write = _sent?.Write,
             LeaseMs = _lease == Lease.None ? 0 : LeaseMs,
         };
+    }
+
+    /// <summary>Adds the deletion of some cleared rows to the next commit, or asks for them or the lease.</summary>
+    private void Sweep()
+    {
+        _rows.Begin(NowMs);
+        try
+        {
+            _rows.Sweep();
+            if (_rows.HasChanges && !_rows.Cache.HasMissed && TryAdmit())
+                Commit();
+        }
+        finally
+        {
+            _rows.End();
+        }
     }
 
     private bool Receive(SharedRequest request, SharedReply reply)
@@ -379,11 +399,7 @@ internal sealed partial class SharedSync
     /// </summary>
     private void Reload()
     {
-        KeyRange[] ranges =
-        [
-            .. _rows.Resident.Select(table => EntryKeys.Under(EntryKeys.Of(table.Definition.Id, EntryKeys.Row))),
-            EntryKeys.Under(EntryKeys.Schema),
-        ];
+        KeyRange[] ranges = [.. _rows.InitialRanges, EntryKeys.Under(EntryKeys.Schema)];
         var reply = _store.Exchange(new SharedRequest(ranges));
         // After the read, so that a later change of the schema is in the log that it will follow.
         var schema = reply.Entries[^1].FirstOrDefault().Value;

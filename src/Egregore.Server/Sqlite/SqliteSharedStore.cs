@@ -32,7 +32,9 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
             CREATE TABLE entries (key BLOB PRIMARY KEY, value BLOB NOT NULL) STRICT, WITHOUT ROWID;
             CREATE TABLE log (start INTEGER PRIMARY KEY, next INTEGER NOT NULL, bytes BLOB NOT NULL) STRICT
             """
-        )
+        ),
+        // Earlier releases would read the cleared rows of a table that has begun another generation.
+        new SqlStep("")
     );
 
     private readonly string _path = Path.GetFullPath(Path.Combine(folder, FileName));

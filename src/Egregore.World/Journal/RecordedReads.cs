@@ -81,7 +81,8 @@ internal sealed class RecordedReads
         scratch.Clear();
         foreach (var change in db.Changes)
         {
-            if (change.Table.Definition.IsShared)
+            // A replay lacks the rows of a table that was too large to record.
+            if (change.Table.Definition.IsShared && !(change.After is null && db.Cleared.Contains(change.Table)))
                 scratch.Advance(ChangeWriter.Write(change, scratch.GetSpan(ChangeWriter.SizeMax(change))));
         }
 

@@ -20,6 +20,9 @@ public sealed partial class Database
     /// </summary>
     internal bool RefusesOnDemandTables { get; set; }
 
+    /// <summary>The shared tables that the open transaction has cleared without recording their rows.</summary>
+    internal List<Table> Cleared { get; } = [];
+
     /// <summary>In a replay: the read results that the reducer got on the server, in order. Otherwise null.</summary>
     internal Queue<byte>? Recorded { get; set; }
 

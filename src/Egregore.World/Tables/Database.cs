@@ -269,6 +269,7 @@ public sealed partial class Database
     {
         _changesMax = changesMax;
         _log.Reset();
+        Cleared.Clear();
         _isInTransaction = true;
     }
 

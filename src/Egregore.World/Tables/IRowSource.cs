@@ -21,4 +21,7 @@ internal interface IRowSource
     List<object> FindWhere(int index, byte[] value, int countMax);
 
     void Write(object? before, object? after);
+
+    /// <summary>Deletes all rows without loading them. Returns false if they have to be deleted one by one.</summary>
+    bool TryClear();
 }

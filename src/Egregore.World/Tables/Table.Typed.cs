@@ -195,11 +195,41 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         return true;
     }
 
-    /// <summary>Deletes all rows. Each counts as one of the call's row changes.</summary>
+    /// <summary>
+    /// Deletes all rows. A shared table may have any size; in a room's table, each row counts as one of the call's row
+    /// changes.
+    /// </summary>
     public void Clear()
     {
+        if (Typed.IsShared && !IsDiscarded && HasTooManyRowsToRecord)
+        {
+            ClearUnrecorded();
+            return;
+        }
         foreach (var row in Rows)
             Delete(_key(row));
+    }
+
+    /// <summary>A replay knows it by the rows that it lacks.</summary>
+    private bool HasTooManyRowsToRecord =>
+        Count > Math.Min(Database.SharedRowsMax, WorldLimits.RowChangesMax / 2) || UnreadCount > 0;
+
+    private void ClearUnrecorded()
+    {
+        Database.CheckWrite(this, 0);
+        Database.Cleared.Add(this);
+        DeleteHeld();
+        if (Source is null || Source.TryClear())
+            return;
+        Source.FindAll(int.MaxValue).ForEach(Adopt);
+        DeleteHeld();
+
+        void DeleteHeld()
+        {
+            Database.AllowChanges(_rows.Count);
+            UnreadCount = 0;
+            DeleteAll();
+        }
     }
 
     /// <summary>Enumerates <see cref="Rows"/>.</summary>

@@ -29,9 +29,12 @@ internal sealed class EntryKeys : IComparer<byte[]>, IEqualityComparer<byte[]>
 
     public static byte[] Of(uint table, byte kind) => [.. Of(table), kind];
 
-    /// <summary>The id of the table whose row a key names; null for any other key.</summary>
-    public static uint? TableOfRow(byte[] key) =>
-        key is [(byte)'T', _, _, _, _, Row, ..] ? BinaryPrimitives.ReadUInt32BigEndian(key.AsSpan(1)) : null;
+    /// <summary>The id of the table to which an entry belongs; null for any other key.</summary>
+    public static uint? TableOf(byte[] key) =>
+        key is [(byte)'T', _, _, _, _, _, ..] ? BinaryPrimitives.ReadUInt32BigEndian(key.AsSpan(1)) : null;
+
+    /// <summary>The id of the table whose row a key names in its first generation; null for any other key.</summary>
+    public static uint? TableOfRow(byte[] key) => key is [(byte)'T', _, _, _, _, Row, ..] ? TableOf(key) : null;
 
     /// <summary>The prefix of a world's records that its own journal may not have yet.</summary>
     public static byte[] Pending(string world) => [PendingRecords, .. Part(Encoding.UTF8.GetBytes(world))];

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Egregore.World;
 
 namespace Egregore.Server.Core.Shared;
@@ -13,27 +12,66 @@ internal sealed class OnDemandTable : IRowSource
     private readonly EntryCache _cache;
     private readonly Func<long> _nextStamp;
     private readonly StoredRanking[] _rankings;
-    private readonly byte[] _rowPrefix;
-    private readonly byte[] _countKey;
+    private readonly byte[] _headKey;
+    private byte[] _rowPrefix = [];
+
+    // Where the deletion of earlier generations goes on; null if nothing is left of them.
+    private byte[]? _sweepFrom;
 
     public OnDemandTable(Table table, EntryCache cache, Func<long> nextStamp)
     {
         _table = table;
         _cache = cache;
         _nextStamp = nextStamp;
-        _rowPrefix = EntryKeys.Of(table.Definition.Id, EntryKeys.Row);
-        _countKey = EntryKeys.Of(table.Definition.Id, EntryKeys.RowCount);
+        Follow(head: null);
+        _headKey = Generation.HeadKey;
         _rankings =
         [
             .. table.Definition.Rankings.Select((_, i) => new StoredRanking(this, table.Definition, i, cache)),
         ];
     }
 
-    public int Count => ReadCount(_cache.Find(_countKey)?.Value);
+    public int Count => TableGeneration.Read(_table.Definition.Id, _cache.Find(_headKey)?.Value).RowCount;
+
+    /// <summary>It is always in memory, so that a row is found in one round trip.</summary>
+    public TableGeneration Generation { get; private set; }
+
+    public bool HasEarlierEntries => _sweepFrom is not null;
 
     public IReadOnlyList<IRanking> Rankings => _rankings;
 
-    public static int ReadCount(byte[]? value) => value is null ? 0 : (int)BinaryPrimitives.ReadInt64BigEndian(value);
+    /// <summary>Takes over the generation of a value of the table's head. Returns whether it is another one.</summary>
+    public bool Follow(byte[]? head)
+    {
+        var next = TableGeneration.Read(_table.Definition.Id, head).Generation;
+        if (next == Generation)
+            return false;
+        (Generation, _rowPrefix) = (next, next.Of(EntryKeys.Row));
+        RestartSweep();
+        return true;
+    }
+
+    /// <summary>Whether a key is that of a row of the current generation.</summary>
+    public bool IsRow(byte[] key) => key.AsSpan().StartsWith(_rowPrefix);
+
+    public bool TryClear()
+    {
+        var next = (Generation with { Number = checked(Generation.Number + 1) }).HeadOf(rowCount: 0);
+        _cache.Write(new(_headKey, _cache.Find(_headKey)?.Value, next));
+        return Follow(next);
+    }
+
+    /// <summary>The next entries of earlier generations, to be deleted. The cache may miss them.</summary>
+    public List<EntryCache.Entry> FindEarlierEntries(int countMax)
+    {
+        var found = _cache.Scan(Generation.Earlier with { From = _sweepFrom!, CountMax = countMax });
+        if (!_cache.HasMissed)
+            _sweepFrom = found is [var first, ..] ? first.Key : null;
+        return found;
+    }
+
+    /// <summary>Call it when deletions may have been undone.</summary>
+    public void RestartSweep() => _sweepFrom = Generation.Number == 0 ? null : Generation.Earlier.From;
 
     public object? Find(byte[] key) => FindPart(EntryKeys.Part(key));
 
@@ -73,8 +111,10 @@ internal sealed class OnDemandTable : IRowSource
         foreach (var derived in DerivedKeys(after, keyPart, stamps))
             _cache.Write(new EntryChange(derived, null, []));
         _cache.Write(new(key, _cache.Find(key)?.Value, after is null ? null : StoredRow.Encode(_table, after, stamps)));
-        if (before is null || after is null)
-            _cache.Write(new(_countKey, _cache.Find(_countKey)?.Value, CountValue(Count + (after is null ? -1 : 1))));
+        if (before is not null && after is not null)
+            return;
+        var head = Generation.HeadOf(Count + (after is null ? -1 : 1));
+        _cache.Write(new(_headKey, _cache.Find(_headKey)?.Value, head));
     }
 
     /// <summary>All entries of a table with these rows, for a rewrite.</summary>
@@ -93,17 +133,15 @@ internal sealed class OnDemandTable : IRowSource
             count++;
         }
 
-        yield return new SharedEntry(_countKey, CountValue(count));
+        yield return new SharedEntry(_headKey, Generation.HeadOf(count));
         foreach (var (node, value) in counts)
             yield return new SharedEntry(node, value);
     }
 
-    private static byte[] CountValue(int count) => EntryKeys.Number((ulong)count);
-
     private object RowOf(EntryCache.Entry entry) => entry.Row ??= StoredRow.Decode(_table, entry.Value!);
 
     private byte[] IndexPrefix(int index, byte[] value) =>
-        [.. EntryKeys.Of(_table.Definition.Id, EntryKeys.Index), (byte)index, .. EntryKeys.Part(value)];
+        [.. Generation.Of(EntryKeys.Index), (byte)index, .. EntryKeys.Part(value)];
 
     /// <summary>The keys of a row's entries in indexes and rankings. These entries have empty values.</summary>
     private IEnumerable<byte[]> DerivedKeys(object? row, byte[] keyPart, long[] stamps) =>

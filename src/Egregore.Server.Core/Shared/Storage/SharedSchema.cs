@@ -173,19 +173,18 @@ internal sealed class SharedSchema
 
         if (!loadsRows)
             return loaded;
-        var counts = Read([
-            .. header.Tables.Select(table => EntryKeys.Under(EntryKeys.Of(table.Id, EntryKeys.RowCount))),
-        ]);
-        foreach (var (table, entry) in header.Tables.Zip(counts))
+        var heads = Read([.. header.Tables.Select(table => EntryKeys.Under(new TableGeneration(table.Id, 0).HeadKey))]);
+        Dictionary<uint, TableGeneration> generations = [];
+        foreach (var (table, head) in header.Tables.Zip(heads))
         {
-            var count = OnDemandTable.ReadCount(entry.FirstOrDefault().Value);
+            (generations[table.Id], var count) = TableGeneration.Read(table.Id, head.FirstOrDefault().Value);
             loaded.Unloaded[table.Id] = _rebuilt.ContainsKey(table.Id) ? 0 : Math.Max(0, count - SampleRows);
         }
 
         var ranges = header
             .Tables.Select(table =>
                 EntryKeys.Under(
-                    EntryKeys.Of(table.Id, EntryKeys.Row),
+                    generations[table.Id].Of(EntryKeys.Row),
                     loaded.Unloaded[table.Id] > 0 ? SampleRows : PageRows
                 )
             )
@@ -204,12 +203,12 @@ internal sealed class SharedSchema
     {
         while (true)
         {
-            foreach (var (key, value) in page)
+            foreach (var (_, value) in page)
             {
                 var stored = new StoredRow(value!);
                 loaded.Apply(table, stored.Key, stored.Row, delete: false);
                 if (!stored.Stamps.IsEmpty)
-                    _stamps[key] = [.. stored.Stamps];
+                    _stamps[StoredRow.KeyOf(table, stored.Key)] = [.. stored.Stamps];
             }
 
             if (page.Count < PageRows)

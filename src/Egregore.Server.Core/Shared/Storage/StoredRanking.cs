@@ -125,7 +125,7 @@ internal sealed class StoredRanking(OnDemandTable rows, TableDefinition table, i
     }
 
     private byte[] Prefix(byte kind, string group) =>
-        [.. EntryKeys.Of(table.Id, kind), (byte)ordinal, .. EntryKeys.Part(Encoding.UTF8.GetBytes(group))];
+        [.. rows.Generation.Of(kind), (byte)ordinal, .. EntryKeys.Part(Encoding.UTF8.GetBytes(group))];
 
     /// <summary>
     /// Bytes that sort as the numbers do: the sign bit is flipped, and all bits of a negative number.
