@@ -122,7 +122,7 @@ internal sealed class Departures(
 
     private void Detach(Session session, long nowMs, bool lingers)
     {
-        sender.DropBacklog(session);
+        sender.Forget(session);
         session.Detach(nowMs);
         roomSeats?.Invalidate();
         if (session.IsPlayer)

@@ -19,16 +19,25 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
     // The total backlog limit for all sessions. Above it, the session with the largest backlog is closed.
     private const int BacklogBytesMax = 512 << 20;
 
+    // A client that asks for more long answers while it joins is cut off.
+    private const int AfterDeltaMax = 16;
+
     // A browser cannot slow its socket down, so a backlog goes out no faster than a hidden tab reads.
     private const int BacklogBytesPerSecond = 4 << 20;
 
     private readonly List<Session> _unflushed = [];
     private readonly OrderedDictionary<Session, DeltaBacklog> _backlogs = [];
+
+    // The sessions that are in the middle of a delta. Parts cannot be interleaved, so other long messages wait here.
+    private readonly Dictionary<Session, List<(Kind Kind, byte[] Payload)>> _afterDelta = [];
     private long _backlogBytes;
 
     public bool HasBacklog => _backlogs.Count > 0;
 
     public bool HasBacklogFor(Session session) => HasBacklog && _backlogs.ContainsKey(session);
+
+    public bool HasRoomFor(Session session) =>
+        session.Connection is { } connection && !HasBacklogFor(session) && HasQueueSpace(connection);
 
     public bool Send(Session session, Kind kind, ReadOnlySpan<byte> payload, uint? sequence = null)
     {
@@ -63,6 +72,27 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
 
     /// <summary>Sends a message of any length, in order with deltas and events.</summary>
     public void SendInParts(Session session, Kind kind, ReadOnlySpan<byte> payload)
+    {
+        if (!_afterDelta.TryGetValue(session, out var waiting))
+            SendParts(session, kind, payload);
+        else if (waiting.Count < AfterDeltaMax)
+            waiting.Add((kind, payload.ToArray()));
+        else
+            session.Connection?.CloseSlow();
+    }
+
+    /// <summary>Sends the next bytes of a delta that is written over several flushes.</summary>
+    public void ContinueDelta(Session session, ReadOnlySpan<byte> bytes, bool isLast)
+    {
+        SendParts(session, isLast ? Kind.Delta : Kind.None, bytes);
+        if (!isLast)
+            _afterDelta.TryAdd(session, []);
+        else if (_afterDelta.Remove(session, out var waiting))
+            waiting.ForEach(message => SendParts(session, message.Kind, message.Payload));
+    }
+
+    /// <summary>The last part names the kind; with none, the message goes on.</summary>
+    private void SendParts(Session session, Kind kind, ReadOnlySpan<byte> payload)
     {
         var part = ArrayPool<byte>.Shared.Rent(1 + PartBytesMax);
         do
@@ -124,7 +154,14 @@ internal sealed class SessionSender(AuthorityOptions options, int sessionsMax, W
         }
     }
 
-    public void DropBacklog(Session session)
+    /// <summary>Forgets what waits for a session whose connection has ended.</summary>
+    public void Forget(Session session)
+    {
+        _afterDelta.Remove(session);
+        DropBacklog(session);
+    }
+
+    private void DropBacklog(Session session)
     {
         if (_backlogs.Remove(session, out var backlog))
             _backlogBytes -= backlog.Bytes;

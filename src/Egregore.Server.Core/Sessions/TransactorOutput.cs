@@ -1,11 +1,14 @@
 using Egregore.Protocol;
 using Egregore.Server.Core.Telemetry;
 using Egregore.World;
+using Egregore.World.Replication;
 
 namespace Egregore.Server.Core.Sessions;
 
 /// <summary>Passes what the <see cref="Transactor"/> produces on to sessions and to the log.</summary>
-internal sealed class TransactorOutput(SessionTable sessions, SessionSender sender, WorldLog log) : ITransactorOutput
+internal sealed class TransactorOutput(SessionTable sessions, SessionSender sender, WorldLog log)
+    : ITransactorOutput,
+        IPartOutput
 {
     /// <summary>Raised when a reducer reports how quickly a player hit, or whether it could see its target.</summary>
     public event Action<Session, int?, bool?>? Observed;
@@ -18,6 +21,14 @@ internal sealed class TransactorOutput(SessionTable sessions, SessionSender send
             sender.SendInParts(found, kind, payload);
         else
             sender.SendOrDefer(found, kind, payload);
+    }
+
+    public bool HasRoom(ulong session) => sessions.Find(session) is { } found && sender.HasRoomFor(found);
+
+    public void SendParts(ulong session, ReadOnlySpan<byte> bytes, bool isLast)
+    {
+        if (sessions.Find(session) is { } found)
+            sender.ContinueDelta(found, bytes, isLast);
     }
 
     public void SendEvent(ulong session, EventTiming timing, ReadOnlySpan<byte> payload)

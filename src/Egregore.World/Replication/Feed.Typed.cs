@@ -36,9 +36,12 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
     // By ordinal: the tables that the rule has ever read.
     private readonly bool[] _ruleReads = new bool[table.Typed.HasRule ? table.Database.Tables.Length : 0];
     private readonly StepThrottle _throttle = new();
+    private UntouchedRows<TRow, TKey>? _untouched;
     private long _evaluations;
     private long _evaluatedMs;
     private long _steppedMs;
+
+    protected override bool HasUntouchedRows => _untouched is not null;
 
     public override void Record(in RowChange change)
     {
@@ -62,7 +65,7 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
         var stepMs = _changes.Count > 0 && Encoder.Layout.SmoothCount > 0 ? Step(smoothTimeMs) : 0;
         foreach (var (key, (before, after)) in _changes)
         {
-            if (after is not null && _entries.TryGetValue(key, out var entry))
+            if (Touch(key) is { } entry && after is not null)
                 Update(entry, after, stepMs);
             if (before is null || after is null || IsDisplaced(before, after))
                 _displaced.Add((key, after));
@@ -141,9 +144,27 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
             : table
                 .Rows.Where(row =>
                     Find(row) is { } entry
-                    && audience.Members.GetValueOrDefault(entry)?.Channel.Views.Contains(view) == true
+                        ? audience.Members.GetValueOrDefault(entry)?.Channel.Views.Contains(view) == true
+                        : _untouched?.Contains(_type.Key(row)) == true
                 )
                 .Select(_type.ForClients);
+
+    public override RowVersion? VersionAt(Audience audience, int handle) =>
+        _untouched?.At(handle) is { } row ? Encode(row, null, NewMotion(), 0) : audience.At(handle)?.Entry.Version;
+
+    protected override void AdoptRows(Audience audience)
+    {
+        Publisher.ShowDurableState();
+        _untouched = new(_type, table.Rows.ToArray());
+        audience.Reserve(table.Count);
+    }
+
+    protected override void OnUnwatched()
+    {
+        _untouched = null;
+        _changes.Clear();
+        _lastVersions.Clear();
+    }
 
     protected override Entry? Find(object row) => _entries.GetValueOrDefault(_type.Key((TRow)row));
 
@@ -159,6 +180,18 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
         : Run(player, static (feed, player) => feed.Table.ObserverOf(player, feed._throttle));
 
     private Table<TRow, TKey> Table => table;
+
+    /// <summary>A row's entry, if it has one. An untouched row gets one, with the version that viewers hold.</summary>
+    private Entry? Touch(TKey key)
+    {
+        if (_entries.TryGetValue(key, out var entry) || _untouched?.Take(key) is not var (handle, row))
+            return entry;
+        var (audience, motion) = (Audiences[default], NewMotion());
+        _entries.Add(key, entry = new Entry(row, Encode(row, null, motion, 0), motion));
+        var member = audience.Add(entry, handle);
+        (member.Channel = audience.Channels[default]).Members.Add(member);
+        return entry;
+    }
 
     /// <summary>
     /// Advances the clock if this flush has a step of the loop that moves the rows, and not just a call that has moved
@@ -228,7 +261,7 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
     /// <summary>Decides which audiences see a changed row, and where. The row is null if it was deleted.</summary>
     private void Assign(TKey key, TRow? row)
     {
-        var entry = _entries.GetValueOrDefault(key);
+        var entry = Touch(key);
         var place = row is null ? default : PlaceOf(row);
         if (row is not null && _type.Rule is not null)
         {

@@ -37,6 +37,14 @@ internal abstract class Feed(Publisher publisher, Table table)
     /// <summary>Advances with each step of the table's smoothed fields, in milliseconds.</summary>
     public long ClockMs { get; protected set; }
 
+    /// <summary>Whether a viewer that joins now gets its rows over several flushes.</summary>
+    private bool IsSentInSlices =>
+        Definition is { Range: 0, IsNearPlayer: false, FollowsPlayers: false, IsPrivate: false, IsFast: false }
+        && publisher.CanSlice
+        && (table.Count >= UnsentBlocks.TableRowsMin || HasUntouchedRows);
+
+    protected abstract bool HasUntouchedRows { get; }
+
     protected List<View> Views { get; } = [];
 
     protected Dictionary<Observer, Audience> Audiences { get; } = [];
@@ -87,6 +95,8 @@ internal abstract class Feed(Publisher publisher, Table table)
             view.Places.Add(default);
         if (Definition.FollowsPlayers)
             view.Places.Add(Place.Of(viewer.Player));
+        if (IsSentInSlices)
+            view.UnsentBlocks = new UnsentBlocks(OpenInSlices().HandleCount);
         SetAudience(view, ObserverOf(viewer.Player));
         // The cost must not depend on which hidden rows exist, or a player could search for them by its delay.
         viewer.LoadedBytes += Definition.HasRule ? table.Count * (long)BytesPerRead : 0;
@@ -108,6 +118,8 @@ internal abstract class Feed(Publisher publisher, Table table)
         view.Viewer.DueViews.Remove(view);
         view.IsDue = true;
         SetAudience(view, null);
+        if (!IsWatched)
+            OnUnwatched();
     }
 
     /// <summary>Moves a view of a table with cells.</summary>
@@ -152,6 +164,15 @@ internal abstract class Feed(Publisher publisher, Table table)
 
     /// <summary>The rows that a view's client holds or is about to get, without their private fields.</summary>
     public abstract IEnumerable<object> RowsOf(View view);
+
+    /// <summary>The current version of the row with a handle; null if there is none.</summary>
+    public abstract RowVersion? VersionAt(Audience audience, int handle);
+
+    /// <summary>Gives an audience without members the table's rows as untouched ones.</summary>
+    protected abstract void AdoptRows(Audience audience);
+
+    /// <summary>Without views, no changes are recorded, so whatever it knows of the rows would become stale.</summary>
+    protected abstract void OnUnwatched();
 
     protected abstract Entry? Find(object row);
 
@@ -198,8 +219,7 @@ internal abstract class Feed(Publisher publisher, Table table)
         {
             if (to is null)
                 return;
-            audience.Members.Add(entry, member = new Member(entry, audience.TakeHandle()));
-            entry.Members.Add(member);
+            member = audience.Add(entry);
         }
 
         var from = (Channel?)member.Channel;
@@ -215,8 +235,7 @@ internal abstract class Feed(Publisher publisher, Table table)
 
         if (to is null)
         {
-            audience.Members.Remove(entry);
-            audience.Free(member.Handle);
+            audience.Remove(member);
             if (entry.Members.Remove(member) && entry.Members.Count == 0)
                 Forget(entry);
             return;
@@ -225,6 +244,17 @@ internal abstract class Feed(Publisher publisher, Table table)
         (member.Channel = to).Members.Add(member);
         foreach (var view in to.Views.Except(from?.Views))
             view.Change(member, had: null, to.IsLoading);
+    }
+
+    /// <summary>The only audience of a public table. If it is new, its channel needs no filling.</summary>
+    private Audience OpenInSlices()
+    {
+        if (Audiences.TryGetValue(default, out var audience))
+            return audience;
+        Audiences[default] = audience = new Audience(default, []);
+        audience.Channels[default] = new Channel(audience, default) { IsLoading = false };
+        AdoptRows(audience);
+        return audience;
     }
 
     private void MoveWindow(View view, int seat, int level, CellRange to)
@@ -269,6 +299,8 @@ internal abstract class Feed(Publisher publisher, Table table)
             Loading.Add(audience.Channels[place] = channel = new Channel(audience, place));
         channel.Views.Add(view);
         view.Viewer.LoadedBytes += BytesPerRead;
+        if (view.UnsentBlocks is not null)
+            return;
         foreach (var member in channel.Members)
             view.Change(member, had: null, isLoad: true);
     }

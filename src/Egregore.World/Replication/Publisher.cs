@@ -35,6 +35,7 @@ internal sealed class Publisher : ITableVisitor<Feed>
     private readonly Feed[] _localFeeds;
     private readonly bool[] _changedTables;
     private readonly List<Candidate> _ranked = [];
+    private readonly LoadSlice _slice = new();
     private readonly PriorityQueue<int, double> _queue = new();
     private PartWriter _records = new();
     private PartWriter _sections = new();
@@ -82,6 +83,9 @@ internal sealed class Publisher : ITableVisitor<Feed>
 
     /// <summary>Whether players move, and so may be drawn in the past.</summary>
     public bool HasMotion => !_db.Definition.IsStill;
+
+    /// <summary>A rollback room resets a viewer within its connection, which would leave a delta unfinished.</summary>
+    public bool CanSlice => Output is IPartOutput && !_db.Definition.IsRollback;
 
     /// <summary>The position around which a player is sent rows with cells; null while it has none.</summary>
     public Func<PeerId, Position?> ViewpointOf { get; set; } = static _ => null;
@@ -134,6 +138,7 @@ internal sealed class Publisher : ITableVisitor<Feed>
         viewer.Views = null;
         viewer.Viewpoints.HaveMoved = true;
         viewer.IsReset = true;
+        viewer.IsMidDelta = false;
     }
 
     /// <summary>Ends a viewer's views of the tables that it now skips. Its client keeps the rows that it has.</summary>
@@ -201,6 +206,8 @@ internal sealed class Publisher : ITableVisitor<Feed>
         }
 
         _isDurableShown = false;
+        _recordCounts.Encoded += _slice.Count;
+        _slice.Clear();
         Recycle(ref _records);
     }
 
@@ -310,11 +317,13 @@ internal sealed class Publisher : ITableVisitor<Feed>
         if (viewer.Views is null)
             return;
         viewer.Lane?.Update(nowMs);
+        var isLoaded = !viewer.IsReset || SendSlice(viewer, transaction);
         var loadedBytes = viewer.LoadedBytes;
         viewer.Budget?.Loads.Charge((int)Math.Min(loadedBytes, int.MaxValue));
         viewer.LoadedBytes = 0;
         HurryOwnRows(viewer, transaction);
-        if (viewer is { DueViews.Count: 0, Events.Count: 0, IsAnswered: false, IsReset: false })
+        HasBacklog |= !isLoaded;
+        if (!isLoaded || viewer is { DueViews.Count: 0, Events.Count: 0, IsAnswered: false, IsReset: false })
             return;
         HasBacklog |= viewer.IsPaused;
         if (viewer is { IsPaused: true, IsAnswered: false, IsReset: false, EventBytes: <= EventBytesMax })
@@ -333,6 +342,53 @@ internal sealed class Publisher : ITableVisitor<Feed>
         else if (viewer.Window?.Probe(nowMs) is > 0 and var ack)
             SendMessage(viewer, new DeltaHeader(IsReset: false, ack, viewer.SentTransaction, TimeMs: 0));
         HasBacklog |= room <= 0 || viewer.DueViews.Count > 0;
+    }
+
+    /// <summary>
+    /// Sends the next rows of large tables, as parts of the first delta, so that the client applies them all at once.
+    /// Returns whether the rest of that delta can follow.
+    /// </summary>
+    private bool SendSlice(Viewer viewer, ulong transaction)
+    {
+        if (viewer.Views!.Find(static view => view.UnsentBlocks is not null) is not { } view)
+            return true;
+        var output = (IPartOutput)Output;
+        if (viewer.EventBytes > EventBytesMax)
+            SendEvents(viewer);
+        if (!output.HasRoom(viewer.Session))
+            return false;
+        if (!viewer.IsMidDelta)
+            new DeltaHeader(IsReset: true, Ack: 0, transaction, TimeMs: 0).Write(_sections);
+        viewer.IsMidDelta = true;
+        foreach (var (_, pending) in view.Pending)
+            Choose(new Candidate(view, pending));
+        _recordCounts.Sent += _slice.ChooseFor(view, _records);
+        WriteSection(view, room: 0);
+        if (_sections.Length > 0)
+            output.SendParts(viewer.Session, _sections.Written.Span, isLast: false);
+        Recycle(ref _sections);
+        if (view.UnsentBlocks!.First is not null)
+            return false;
+        view.UnsentBlocks = null;
+        return SendSlice(viewer, transaction);
+    }
+
+    /// <summary>Its header has an earlier transaction, so an empty delta follows with the current one.</summary>
+    private void EndSlices(Viewer viewer)
+    {
+        ((IPartOutput)Output).SendParts(viewer.Session, _sections.Written.Span, isLast: true);
+        Recycle(ref _sections);
+        viewer.IsMidDelta = false;
+        viewer.IsReset = false;
+        viewer.IsAnswered = true;
+    }
+
+    private void SendEvents(Viewer viewer)
+    {
+        foreach (var (message, timing) in viewer.Events)
+            Output.SendEvent(viewer.Session, timing, message);
+        viewer.Events.Clear();
+        viewer.EventBytes = 0;
     }
 
     private void SendDatagrams(Viewer viewer, long room, long nowMs)
@@ -406,19 +462,18 @@ internal sealed class Publisher : ITableVisitor<Feed>
         var bytes = _sections.Length + viewer.EventBytes + ((1 + viewer.Events.Count) * MessageOverheadBytes);
         viewer.Budget?.Changes.Charge(viewer.IsReset ? 0 : (int)Math.Clamp(bytes - loadedBytes, 0, int.MaxValue));
         var ack = viewer.Window?.Add(bytes, nowMs) ?? 0;
+        var timeMs = isTimed && !viewer.IsReset ? Timeline.TimeMs : 0;
+        if (viewer.IsMidDelta)
+            EndSlices(viewer);
         if (_sections.Length > 0 || ack != 0 || viewer.IsAnswered || viewer.IsReset)
         {
-            var timeMs = isTimed && !viewer.IsReset ? Timeline.TimeMs : 0;
             SendMessage(viewer, new(viewer.IsReset, ack, transaction, timeMs) { ConfirmedTick = viewer.ConfirmedTick });
             viewer.SentMs = nowMs;
         }
 
-        foreach (var (message, timing) in viewer.Events)
-            Output.SendEvent(viewer.Session, timing, message);
-        viewer.Events.Clear();
+        SendEvents(viewer);
         viewer.IsReset = false;
         viewer.IsAnswered = false;
-        viewer.EventBytes = 0;
     }
 
     /// <summary>A smoothed row that waits is drawn in the wrong place, and a few of them save little time.</summary>

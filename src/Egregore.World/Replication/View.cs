@@ -61,7 +61,7 @@ internal sealed class Channel(Audience audience, Place place)
 internal sealed class Audience(Observer observer, PeerId[] seats)
 {
     private readonly Stack<int> _freeHandles = new();
-    private int _handles;
+    private readonly Dictionary<int, Member> _byHandle = [];
 
     public Observer Observer => observer;
 
@@ -75,6 +75,9 @@ internal sealed class Audience(Observer observer, PeerId[] seats)
 
     /// <summary>By <see cref="View.Slot"/>; null in a free slot. The last is never free.</summary>
     public List<View?> Views { get; } = [];
+
+    /// <summary>One more than the highest handle that it has used.</summary>
+    public int HandleCount { get; private set; }
 
     public void Add(View view)
     {
@@ -91,16 +94,34 @@ internal sealed class Audience(Observer observer, PeerId[] seats)
             Views.RemoveAt(Views.Count - 1);
     }
 
-    public int TakeHandle() => _freeHandles.TryPop(out var handle) ? handle : _handles++;
+    /// <summary>Sets the lowest handles aside for untouched rows. Call it before it has members.</summary>
+    public void Reserve(int handles) => HandleCount = handles;
 
-    public void Free(int handle) => _freeHandles.Push(handle);
+    /// <summary>Adds a row, under its reserved handle or a free one.</summary>
+    public Member Add(Entry entry, int? reserved = null)
+    {
+        var handle = reserved ?? (_freeHandles.TryPop(out var free) ? free : HandleCount++);
+        var member = _byHandle[handle] = new Member(entry, handle);
+        Members.Add(entry, member);
+        entry.Members.Add(member);
+        return member;
+    }
+
+    public void Remove(Member member)
+    {
+        Members.Remove(member.Entry);
+        _byHandle.Remove(member.Handle);
+        _freeHandles.Push(member.Handle);
+    }
+
+    public Member? At(int handle) => _byHandle.GetValueOrDefault(handle);
 }
 
 /// <summary>What one client holds of one table.</summary>
 /// <remarks>
 /// The invariant: the client holds the current version of each row in the view's channels and no other row, except as
-/// <see cref="Pending"/> and <see cref="Removed"/> say. So a client that is up to date costs no memory for each row,
-/// and one that lags costs at most one entry for each, however often the row changes.
+/// <see cref="Pending"/>, <see cref="Removed"/> and <see cref="UnsentBlocks"/> say. So a client that is up to date
+/// costs no memory for each row, and one that lags costs at most one entry for each, however often the row changes.
 /// A row in a datagram counts as held until the <see cref="FastLane"/> finds that it is missing.
 /// </remarks>
 internal sealed class View(Viewer viewer, Feed feed)
@@ -125,6 +146,9 @@ internal sealed class View(Viewer viewer, Feed feed)
 
     /// <summary>By handle, the rows that the client has not been sent yet, or only in an older version.</summary>
     public Dictionary<int, PendingRow> Pending { get; } = [];
+
+    /// <summary>Null unless the view is of a large table, and its viewer is still joining.</summary>
+    public UnsentBlocks? UnsentBlocks { get; set; }
 
     /// <summary>The handles of rows that the client has to drop. They never wait for their priority.</summary>
     public List<int> Removed { get; } = [];
@@ -181,6 +205,8 @@ internal sealed class View(Viewer viewer, Feed feed)
     /// <param name="isDistant">See <see cref="PendingRow"/>.</param>
     public void Change(Member member, RowVersion? had, bool isLoad = false, bool isDistant = false)
     {
+        if (UnsentBlocks?.Contains(member.Handle) == true)
+            return;
         Pending.TryAdd(member.Handle, new PendingRow(member, had, feed.Publisher.FlushCount, isLoad, isDistant));
         viewer.LoadedBytes += isLoad ? Feed.BytesPerRead + member.Entry.Version.Tail.Length : 0;
         MarkDue();
@@ -287,7 +313,9 @@ internal sealed class View(Viewer viewer, Feed feed)
     }
 
     private RowVersion? HeldVersionOf(Member member) =>
-        Pending.TryGetValue(member.Handle, out var pending) ? pending.Had : member.Entry.Version;
+        UnsentBlocks?.Contains(member.Handle) == true ? null
+        : Pending.TryGetValue(member.Handle, out var pending) ? pending.Had
+        : member.Entry.Version;
 }
 
 /// <summary>A deleted row as it was last committed. Clients draw it, and do not store it.</summary>
@@ -405,6 +433,9 @@ internal sealed class Viewer(ulong session, PeerId player)
 
     /// <summary>Whether the next delta is the connection's first.</summary>
     public bool IsReset { get; set; }
+
+    /// <summary>Whether some parts of that delta have been sent.</summary>
+    public bool IsMidDelta { get; set; }
 
     /// <summary>The cost of the loads of this flush.</summary>
     public long LoadedBytes { get; set; }
