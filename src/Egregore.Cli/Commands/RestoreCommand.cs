@@ -4,13 +4,13 @@ using Egregore.Server.Internal;
 
 namespace Egregore.Cli.Commands;
 
-/// <summary><c>egregore restore</c>: creates a data folder from a backup.</summary>
+/// <summary><c>egregore restore</c>: rewinds a data folder, or creates one from a backup.</summary>
 internal sealed class RestoreCommand : Command
 {
     private readonly Argument<string> _from = new("from") { Description = "The copy's folder, or any data folder" };
     private readonly Option<string?> _data = new("--data")
     {
-        Description = "The new data folder; it must not exist yet [default: the DataFolder option]",
+        Description = "The data folder of the stopped server, or a new one [default: the DataFolder option]",
     };
     private readonly Option<DateTimeOffset?> _until = new("--until")
     {
@@ -22,21 +22,23 @@ internal sealed class RestoreCommand : Command
     };
 
     public RestoreCommand()
-        : base("restore", "Create a data folder from a backup, optionally as of a point in time")
+        : base("restore", "Return the game to a backup or a point in time; bans, accounts and the ledger stay")
     {
         Add(_from);
         Add(_data);
         Add(_until);
         Add(_dropRooms);
         SetAction(result =>
-            BackupCommand.Report(
-                WorldBackup.Copy(
-                    result.GetValue(_from)!,
-                    result.GetValue(_data) ?? new CommandSettings().DataFolder,
-                    result.GetValue(_until),
-                    result.GetValue(_dropRooms)
-                )
-            )
-        );
+        {
+            var report = WorldRestore.Run(
+                result.GetValue(_from)!,
+                result.GetValue(_data) ?? new CommandSettings().DataFolder,
+                result.GetValue(_until),
+                result.GetValue(_dropRooms)
+            );
+            foreach (var sentence in report.Summary)
+                Console.WriteLine(sentence);
+            return BackupCommand.Report(report.Problems);
+        });
     }
 }

@@ -11,7 +11,7 @@ namespace Egregore.Server.Identity;
 /// </summary>
 public static class SigningKey
 {
-    private const string FileName = "truth.key";
+    internal const string FileName = "truth.key";
 
     /// <summary>Loads the key, or creates it. The caller disposes of it.</summary>
     /// <exception cref="EgregoreEnvironmentException">The file exists but contains no key.</exception>

@@ -51,7 +51,7 @@ public static class WorldBackup
             var shared = Path.Combine(SqliteSharedStore.FolderIn(from), SqliteSharedStore.FileName);
             SqliteSharedStore.CheckFolder(SqliteSharedStore.FolderIn(from));
             var ends = SqliteBackup.FindEnds(() => ZoneJournals(from).Append(shared).Where(File.Exists));
-            CopyFolder(from, part, until, rooms, damaged, SqliteSharedStore.FolderName, RoomFolders.TrashName);
+            CopyFolder(from, part, until, rooms, damaged, SqliteSharedStore.FolderName, EndedRoomFolders.FolderName);
             if (rooms.Remove(Path.GetFileName(part)) || rooms.Exists(RoomNames.IsZone))
             {
                 throw new EgregoreEnvironmentException(
@@ -99,7 +99,7 @@ public static class WorldBackup
                 .. damaged.Select(one => $"{one.Journal} is damaged, and so is its copy: {one.Problem}"),
                 .. rooms.Select(room =>
                     dropped.Contains(room)
-                        ? $"Room {room} is left out: its players have lost what they had in it. {from} still has it."
+                        ? $"Room {room} is left out: its players have lost what they had in it."
                         : $"Room {room} keeps its latest state: its journal does not reach back that far."
                 ),
             ];
@@ -131,6 +131,18 @@ public static class WorldBackup
                     ? $"the shared tables in {from} changed too much during the copy; try again"
                     : $"{from} does not reach back to {until:u}; use an earlier backup"
             );
+        // The shared tables forget what such a room has paid out, so it has to hold that again.
+        foreach (var (room, folder) in new EndedRoomFolders(from).Find(cut.WrittenMs))
+        {
+            var copy = Path.Combine(part, "rooms", room);
+            Clear(copy);
+            tooLate.Remove(room);
+            CopyFolder(folder, copy, until, tooLate, damaged);
+        }
+
+        string[] gone = [.. cut.Worlds.Keys.Where(room => room != "" && !Directory.Exists(Path.Combine(part, "rooms", room)))];
+        if (gone.Length > 0)
+            tooLate.AddRange(cut.EarlierWriters(store, gone));
         store.Rewind(cut);
 
         // Such a room would keep the coins and items that the shared tables get back.

@@ -10,11 +10,9 @@ using Egregore.World.Journal;
 namespace Egregore.Server.Rooms;
 
 /// <summary>The rooms of a single server: a folder for each, with its journal and two small files.</summary>
-internal sealed class RoomFolders(ServerOptions options, Succession? succession = null) : LocalRoomStore(options)
+internal sealed class RoomFolders(ServerOptions options, TimeProvider time, Succession? succession = null)
+    : LocalRoomStore(options)
 {
-    /// <summary>In the data folder: where a room's folder goes while it is deleted.</summary>
-    public const string TrashName = "deleted-rooms";
-
     /// <summary>Holds a <see cref="State"/>. If it is missing or torn, the room counts as one that was running.</summary>
     public const string StateFile = "room.json";
 
@@ -22,6 +20,7 @@ internal sealed class RoomFolders(ServerOptions options, Succession? succession 
     private const string AddressFile = "creator";
 
     private readonly ServerOptions _options = options;
+    private readonly EndedRoomFolders _ended = new(options.DataFolder);
 
     /// <summary>The folder that contains all rooms.</summary>
     public string Root => Path.Combine(_options.DataFolder, "rooms");
@@ -61,20 +60,12 @@ internal sealed class RoomFolders(ServerOptions options, Succession? succession 
     protected override IJournalStore Open(StoredRoom room) =>
         WorldStorage.OpenStore(_options with { DataFolder = Translated(() => Prepare(room)) });
 
-    protected override void Erase(string name)
-    {
-        var trash = Path.Combine(_options.DataFolder, TrashName, $"{Environment.ProcessId}");
+    protected override void Erase(string name) =>
         Translated(() =>
         {
-            // A journal that has lost some of its files would look damaged.
-            if (Directory.Exists(trash))
-                Directory.Delete(trash, recursive: true);
-            PrivateFolder.Create(Path.GetDirectoryName(trash)!);
-            Directory.Move(FolderOf(name), trash);
-            Directory.Delete(trash, recursive: true);
-            return trash;
+            _ended.Add(FolderOf(name), time.GetUtcNow().ToUnixTimeMilliseconds());
+            return name;
         });
-    }
 
     private static T Translated<T>(Func<T> work)
     {

@@ -12,6 +12,9 @@ namespace Egregore.Server.Sqlite;
 /// </summary>
 public sealed class SqlDatabase : IDisposable
 {
+    /// <summary>A file with this ending says that a restore has rewound the game, but not the database beside it.</summary>
+    internal const string RewoundSuffix = ".rewound";
+
     private const int WritesWaitingMax = 4_096;
     private const int ReadersMax = 3;
     private const int ReadWaitMs = 5_000;
@@ -45,9 +48,11 @@ public sealed class SqlDatabase : IDisposable
 
     private ISqlCommitter? Committer { get; init; }
 
+    private string? RewoundFile { get; init; }
+
     /// <summary>An SQLite file. Its first use creates it, for this user only.</summary>
     public static SqlDatabase InFile(string file, TimeProvider time) =>
-        new(() => ConnectTo(file), postgresLock: null, time, TaskScheduler.Default);
+        new(() => ConnectTo(file), postgresLock: null, time, TaskScheduler.Default) { RewoundFile = file + RewoundSuffix };
 
     /// <summary>Tables in a PostgreSQL database. Names with the same first eight letters share a write lock.</summary>
     public static SqlDatabase InPostgres(
@@ -129,6 +134,19 @@ public sealed class SqlDatabase : IDisposable
         }
         _ = _tasks.StartNew(Drain);
         return waiting.Task;
+    }
+
+    /// <summary>
+    /// Runs a write if <c>egregore restore</c> has rewound the game since the last such call, but not these tables.
+    /// Call it at the start, to apply again what the game has forgotten. After a crash, it may run twice.
+    /// </summary>
+    /// <inheritdoc cref="WriteAsync(Action{Sql})" path="/exception"/>
+    public async Task WriteIfRewoundAsync(Action<Sql> write)
+    {
+        if (!File.Exists(RewoundFile))
+            return;
+        await WriteAsync(write);
+        File.Delete(RewoundFile);
     }
 
     /// <inheritdoc/>

@@ -11,6 +11,19 @@ namespace Egregore.Server.Core.Shared;
 /// <param name="Worlds">For each world that has changed shared rows since: its first group to leave out.</param>
 internal sealed record SharedCut(long Position, List<SharedEntry> Entries, Dictionary<string, ulong> Worlds)
 {
+    /// <summary>For each of the <see cref="Worlds"/>: when it first changed shared rows after the cut.</summary>
+    public Dictionary<string, long> WrittenMs { get; } = [];
+
+    /// <summary>Those of some worlds that have changed shared rows before the cut, as far as the log reaches.</summary>
+    public HashSet<string> EarlierWriters(ISharedStore store, IEnumerable<string> worlds) =>
+        [
+            .. store
+                .Exchange(new SharedRequest([]) { Position = 0 })
+                .Log.Where(record => record.Position < Position)
+                .SelectMany(record => ChangeLog.Read(record).Worlds, (_, world) => world.Name)
+                .Intersect(worlds),
+        ];
+
     /// <param name="store">A copy of the shared tables that is newer than the copies of all worlds.</param>
     /// <param name="end">Their position when the first world was copied.</param>
     /// <param name="untilMs">Commits after this time are left out too.</param>
@@ -28,7 +41,10 @@ internal sealed record SharedCut(long Position, List<SharedEntry> Entries, Dicti
             cut = cut with { Position = record.Position };
             cut.Entries.AddRange(log.Changes.Select(change => new SharedEntry(change.Key, change.Before)));
             foreach (var (world, group) in log.Worlds)
+            {
                 cut.Worlds[world] = group;
+                cut.WrittenMs[world] = log.TimeMs;
+            }
         }
 
         // The oldest record may be a rewrite, which cannot be undone.
