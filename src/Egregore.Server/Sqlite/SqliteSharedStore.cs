@@ -40,6 +40,7 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
     private readonly string _path = Path.GetFullPath(Path.Combine(folder, FileName));
     private readonly FileLease _lease = new(Path.Combine(folder, FileName));
     private Database? _connection;
+    private bool _isUpgraded;
     private volatile bool _isCluster;
 
     public bool IsCluster
@@ -102,7 +103,7 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
     }
 
     public void Rewrite(LogRecord record, IEnumerable<KeyRange> deleted, IEnumerable<SharedEntry> added) =>
-        Commit(Connect(creates: true)!, record, added, keepsLogFrom: record.Position, deleted);
+        Commit(ConnectToWrite(), record, added, keepsLogFrom: record.Position, deleted);
 
     /// <summary>Returns to an earlier position. No server may have the file open.</summary>
     public void Rewind(SharedCut cut)
@@ -131,7 +132,7 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
 
     private bool TryCommit(SharedWrite write)
     {
-        var (connection, record) = (Connect(creates: true)!, write.Record);
+        var (connection, record) = (ConnectToWrite(), write.Record);
         // A commit whose outcome was unknown may be there already.
         if (connection.Scalar(PositionSql) != record.Position)
             return connection.Query(StoredSql, record.Position, record.Bytes).Any();
@@ -205,6 +206,16 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
             connection.Execute("INSERT OR REPLACE INTO entries VALUES (?1, ?2)", entry.Key, entry.Value);
     }
 
+    /// <summary>Only a write upgrades the file, so a start that is refused leaves it to the earlier release.</summary>
+    private Database ConnectToWrite()
+    {
+        var connection = Connect(creates: true)!;
+        if (!_isUpgraded)
+            connection.Upgrade(Steps);
+        _isUpgraded = true;
+        return connection;
+    }
+
     /// <summary>Null if the file does not exist, and is not to be created.</summary>
     private Database? Connect(bool creates)
     {
@@ -238,6 +249,7 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
     private static void Prepare(Database connection)
     {
         connection.Execute($"PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA cache_size = -{CacheKiB}");
-        connection.Upgrade(Steps);
+        if (connection.Version == 0)
+            connection.Upgrade(Steps);
     }
 }

@@ -92,7 +92,7 @@ public sealed class OwnKindTests
     }
 
     [Fact]
-    public void Newcomers_fill_only_half_of_the_store()
+    public void Newcomers_who_fill_the_store_keep_nobody_else_out()
     {
         for (var i = 1; i <= 6; i++)
             _world.Join($"Fresh {i}").Share(Sword with { Damage = i });
@@ -100,7 +100,7 @@ public sealed class OwnKindTests
         ada.Call(Armoury.Calls.Win());
         var id = ada.Share(Sword);
         _world.Advance(seconds: 2);
-        Assert.Equal(4, _world.Rows<ContentModule.ContentAsset>().Count);
+        Assert.Equal(7, _world.Rows<ContentModule.ContentAsset>().Count);
         Assert.Equal(30, ada.Call(Armoury.Calls.Wield(id)));
     }
 
