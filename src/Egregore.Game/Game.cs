@@ -189,6 +189,7 @@ public abstract partial class Game : GameSystem
             Saves.Register(world, this, Hooks.OnLoad);
             Outages.Register(world, Hooks.OnOutage);
             RoomEnds.Register(world, Hooks);
+            world.SystemTable("$carried", static (CarriedPart part) => part.Index);
         }
 
         var areas = Areas;

@@ -76,9 +76,6 @@ internal sealed record AuthorityServices(
     public AccountDirectory? Accounts { get; init; } =
         (AccountDirectory?)ForModules.GetService(typeof(AccountDirectory));
 
-    /// <summary>Null except during development.</summary>
-    public CarriedRows? Carried { get; } = (CarriedRows?)ForModules.GetService(typeof(CarriedRows));
-
     /// <summary>More slots than sessions: some connections are being replaced, or have not sent a hello yet.</summary>
     public static AddressSlots SlotsFor(AuthorityOptions options) =>
         new(options.SessionsMax + (options.SessionsMax / 4) + 16, options.ConnectionsPerAddressMax);

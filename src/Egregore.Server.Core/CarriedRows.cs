@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -6,84 +5,121 @@ using Egregore.World.Journal;
 namespace Egregore.Server.Core;
 
 /// <summary>
-/// Carries the game's non-durable tables from one server to the next in the same process, so that a round survives an
-/// edit during development. Rows travel as bytes, since the next server has other types for them. Thread-safe.
+/// Carries a world's non-durable tables over a planned stop, such as a deploy, a move or an edit during development.
+/// They wait in its journal, with their layouts, since the next version of the game may have other types for them.
 /// </summary>
-internal sealed class CarriedRows
+/// <remarks>
+/// The parts together hold, for each table: <c>name | u32 length | layout | u32 count | (u32 length | row)*</c>.
+/// </remarks>
+internal sealed class CarriedRows(Game game, Transactor transactor, WorldLog log)
 {
-    /// <summary>A world's rows wait until it opens again, which an abandoned room never does.</summary>
-    private const int WorldsMax = 1_000;
+    /// <summary>Half of what may wait for the journal. A table that would exceed it is left out.</summary>
+    private const int BytesMax = 8 << 20;
 
-    private readonly ConcurrentDictionary<string, CarriedTable[]> _worlds = new(StringComparer.Ordinal);
+    private const int PartBytes = 15_000;
 
-    /// <summary>Whether worlds are stopping for a reload. A room that falls asleep loses its rows as usual.</summary>
-    public bool IsReloading { get; set; }
+    private readonly Table<CarriedPart, int> _parts = transactor.Db.Table<CarriedPart, int>();
 
-    public void Clear() => _worlds.Clear();
+    /// <summary>Whether the world has opened with such rows, and has not forgotten them yet.</summary>
+    public bool AreStored => _parts.Count > 0;
 
-    public void Save(WorldSettings world, Database db)
+    /// <summary>Call it last before the world stops.</summary>
+    /// <param name="isAsleep">Whether it stops because it is empty. It then keeps only a rollback match.</param>
+    public void Store(bool isAsleep)
     {
-        if (!IsReloading)
-            return;
-        if (_worlds.Count >= WorldsMax)
-            _worlds.Clear();
-        _worlds[world.RoomName] =
-        [
-            .. TablesOf(world.Game, db)
-                .Select(table => new CarriedTable(
-                    table.Definition.Name,
-                    LayoutOf(table).Bytes,
-                    [.. table.Objects.Select(row => Encode(table, row))]
-                )),
-        ];
+        var all = new PartWriter();
+        foreach (var table in Tables().Where(table => !isAsleep || table.Definition.IsSimulated))
+        {
+            var bytes = Encode(table, BytesMax - all.Length);
+            if (bytes is null)
+                log.LogNotCarried(table.Definition.Name, table.Count, "it is too large");
+            all.Raw(bytes);
+        }
 
-        static byte[] Encode(Table table, object row)
+        Forget();
+        transactor.Write(() =>
+        {
+            foreach (var (index, bytes) in all.Written.ToArray().Chunk(PartBytes).Index())
+                ((Table)_parts).Put(new CarriedPart { Index = index, Bytes = bytes });
+        });
+    }
+
+    /// <summary>Replaces the rows of each table, unless one of its fields has changed its meaning.</summary>
+    /// <param name="hasMatch">Whether a rollback match has been recovered, with the same public rows.</param>
+    public void Restore(bool hasMatch)
+    {
+        var tables = Tables().Where(table => !hasMatch || !table.Definition.IsSimulated).ToArray();
+        var reader = new PartReader([.. _parts.Rows.SelectMany(part => part.Bytes.ToArray())]);
+        while (!reader.IsEnd && !reader.Failed)
+        {
+            var name = reader.Text();
+            var layout = reader.Raw(reader.UInt32());
+            List<byte[]> rows = [];
+            for (var left = reader.UInt32(); left > 0 && !reader.Failed; left--)
+                rows.Add(reader.Raw(reader.UInt32()).ToArray());
+            if (Array.Find(tables, one => one.Definition.Name == name) is not { } table)
+                continue;
+            if (LayoutOf(table).FindMismatch(layout) is null)
+                Replace(table, rows);
+            else if (rows.Count > 0)
+                log.LogNotCarried(name, rows.Count, "its fields have changed");
+        }
+
+        Forget();
+    }
+
+    /// <summary>
+    /// Call it before anything else may be stored, since a failed write brings the parts back. A crash must not restore
+    /// rows that are older than the durable ones.
+    /// </summary>
+    public void Forget()
+    {
+        if (AreStored)
+            transactor.Write(_parts.DeleteAll);
+    }
+
+    private static GameLayouts LayoutOf(Table table) => new([table.Definition], [], [], areRowsReceived: true);
+
+    /// <summary>Null if it needs more than the given bytes.</summary>
+    private static byte[]? Encode(Table table, int bytesMax)
+    {
+        var to = new PartWriter();
+        to.Text(table.Definition.Name);
+        Add(LayoutOf(table).Bytes.Span);
+        to.UInt32((uint)table.Count);
+        foreach (var row in table.Objects.TakeWhile(_ => to.Length <= bytesMax))
         {
             var bytes = new byte[table.RowSizeMax(row)];
-            return bytes[..table.WriteRow(row, bytes)];
+            Add(bytes.AsSpan(0, table.WriteRow(row, bytes)));
         }
-    }
 
-    /// <summary>Restores each table, unless one of its fields has changed its meaning.</summary>
-    public void Restore(WorldSettings world, Transactor transactor, WorldLog log)
-    {
-        if (!_worlds.TryRemove(world.RoomName, out var saved))
-            return;
-        foreach (var table in TablesOf(world.Game, transactor.Db))
+        return to.Length <= bytesMax ? to.Written.ToArray() : null;
+
+        void Add(ReadOnlySpan<byte> bytes)
         {
-            if (Array.Find(saved, one => one.Name == table.Definition.Name) is not { } carried)
-                continue;
-            if (LayoutOf(table).FindMismatch(carried.Layout.Span) is { } changed)
-            {
-                log.LogNotCarried(carried.Name, carried.Rows.Length, changed);
-                continue;
-            }
-
-            transactor.Write(() =>
-            {
-                transactor.Db.AllowChanges(table.Count + carried.Rows.Length);
-                table.DeleteAll();
-                foreach (var row in carried.Rows)
-                    table.TryPutBytes(row);
-            });
+            to.UInt32((uint)bytes.Length);
+            to.Raw(bytes);
         }
     }
 
-    private static GameLayouts LayoutOf(Table table) => new([table.Definition], [], []);
+    private void Replace(Table table, List<byte[]> rows) =>
+        transactor.Write(() =>
+        {
+            transactor.Db.AllowChanges(table.Count + rows.Count);
+            table.DeleteAll();
+            foreach (var row in rows)
+                table.TryPutBytes(row);
+        });
 
-    /// <summary>The tables of the engine's modules describe objects in memory, so they start afresh.</summary>
-    private static IEnumerable<Table> TablesOf(Game game, Database db) =>
-        db
-            .Tables.ToArray()
+    /// <summary>Outside a rollback match, the tables of the engine's modules describe objects in memory.</summary>
+    private IEnumerable<Table> Tables() =>
+        transactor
+            .Db.Tables.ToArray()
             .Where(table => table.Definition is { IsDurable: false, IsDerived: false, IsShared: false })
-            .Where(table =>
-                table.Definition.GetType().GenericTypeArguments[0] is var row
-                && (
-                    row == typeof(KeyCounter)
-                    || row.Assembly == game.GetType().Assembly
-                    || !row.Assembly.FullName!.StartsWith("Egregore.", StringComparison.Ordinal)
-                )
-            );
+            .Where(table => table.Definition.IsSimulated || IsOfGame(table.Definition.GetType().GenericTypeArguments[0]));
 
-    private sealed record CarriedTable(string Name, ReadOnlyMemory<byte> Layout, byte[][] Rows);
+    private bool IsOfGame(Type row) =>
+        (row == typeof(KeyCounter) && transactor.Definition.HasNonDurableTables)
+        || row.Assembly == game.GetType().Assembly
+        || !row.Assembly.FullName!.StartsWith("Egregore.", StringComparison.Ordinal);
 }

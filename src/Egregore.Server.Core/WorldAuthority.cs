@@ -143,6 +143,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     /// <summary>Takes what has arrived since the last iteration.</summary>
     void ILoopWork.Take(long nowMs)
     {
+        _parts.Carried.Forget();
         // A command must not see a world that is behind its own arrival.
         RunTicksUnlessSlow(nowMs);
         // Another zone's handoff comes before the hello of the player that it brings.
@@ -211,7 +212,6 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
 
     void ILoopWork.Stopped()
     {
-        _services.Carried?.Save(Settings, Transactor.Db);
         Refresh();
         PublishStatus();
         ShutDown("the server is going down");
@@ -262,8 +262,8 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Status.Start(Settings.IsRoom, nowMs);
         // The stored match and the carried rows are newer than what the hooks rebuild, and replace that.
         _parts.Spawner.RebuildRows(nowMs);
-        _parts.Motion.Rollback?.Recover(gone, nowMs);
-        _services.Carried?.Restore(Settings, Transactor, _parts.Log);
+        var hasMatch = _parts.Motion.Rollback?.Recover(gone, areRowsCarried: _parts.Carried.AreStored, nowMs);
+        _parts.Carried.Restore(hasMatch == true);
         _parts.Bots?.Update();
         Outages.End(Game, Transactor, _parts.Downtime.StartMs, nowMs);
         // A restart has dropped everybody.
@@ -357,6 +357,8 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         _parts.Ticks.RunDue(nowMs);
         Transactor.Scheduler.StorePostponed();
         _parts.Checkpoints.StoreLast(nowMs);
+        if (!Status.IsBlank)
+            _parts.Carried.Store(isAsleep: _opensOnDemand && Transactor.Sessions.Count == 0);
     }
 
     private bool HasBacklog() =>

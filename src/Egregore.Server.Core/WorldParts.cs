@@ -75,6 +75,7 @@ internal sealed class WorldParts
             RoomSeats = new RoomSeats(options, Sessions, transactor, room, Room, idleSeconds, services.Visits, Log);
             Pace = new RoomPace(idleSeconds, options, Sessions, services.Slots, HasFastLoops(setup.Definition));
             Ending = new RoomEnding(game, transactor, Room, Effects, Log);
+        Carried = new CarriedRows(game, transactor, Log);
         }
 
         Status = new RoomStatus(transactor, Room, Pace, setup.Room);
@@ -398,6 +399,8 @@ internal sealed class WorldParts
 
     /// <inheritdoc cref="RoomSeats"/>
     public RoomEnding? Ending { get; }
+
+    public CarriedRows Carried { get; }
 
     public RoomStatus Status { get; }
 

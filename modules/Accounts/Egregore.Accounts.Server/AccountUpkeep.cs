@@ -53,7 +53,9 @@ internal sealed partial class AccountUpkeep(
         try
         {
             await store.PrepareAsync();
-            await store.Database.WriteIfRewoundAsync(sql => sql.Run($"UPDATE account SET erased = 0 WHERE deleted > 0"));
+            await store.Database.WriteIfRewoundAsync(sql =>
+                sql.Run($"UPDATE account SET erased = 0 WHERE deleted > 0")
+            );
         }
         catch (Exception e) when (e is DbException or IOException or UnauthorizedAccessException)
         {

@@ -18,7 +18,6 @@ internal sealed class DevServer(GameProject project, DevPages pages, string[] ar
     private const int BotsMax = 64;
     private const string SetAsideName = "before-reset";
 
-    private readonly Reloads _reloads = new();
     private bool _needsReload;
     private GameBuild? _running;
     private GameBuild? _refused;
@@ -163,14 +162,8 @@ internal sealed class DevServer(GameProject project, DevPages pages, string[] ar
                 Url = new UriBuilder(wanted) { Port = port }.Uri.GetLeftPart(UriPartial.Authority),
             };
         }
-        _server = await EgregoreServer.StartAsync(game, options, Add, cancel);
+        _server = await EgregoreServer.StartAsync(game, options, pages.AddTo, cancel);
         _address = (wanted, _server.Address.Port);
-
-        void Add(IServiceCollection services)
-        {
-            _reloads.AddTo(services);
-            pages.AddTo(services);
-        }
     }
 
     private async Task StopAsync()
@@ -178,7 +171,7 @@ internal sealed class DevServer(GameProject project, DevPages pages, string[] ar
         await StopBotsAsync();
         (var server, _server) = (_server, null);
         if (server is not null)
-            await _reloads.StopAsync(server);
+            await server.DisposeAsync();
     }
 
     /// <summary>What the build would do to the stored rows, each step once; empty if nothing.</summary>
@@ -204,7 +197,6 @@ internal sealed class DevServer(GameProject project, DevPages pages, string[] ar
                 Directory.Move(path, Path.Combine(aside.FullName, Path.GetFileName(path)));
         }
 
-        _reloads.ForgetRows();
         Console.WriteLine($"The stored rows are now in {aside.FullName}");
     }
 

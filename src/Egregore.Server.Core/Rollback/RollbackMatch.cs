@@ -145,9 +145,11 @@ internal sealed class RollbackMatch
 
     /// <summary>Continues the stored match. Its players find their avatars when they return.</summary>
     /// <remarks>It does not wait for the players who are <paramref name="gone"/>.</remarks>
-    public void Recover(PeerId[] gone, long nowMs)
+    /// <returns>False if these rules cannot. If its rows are carried, they go on from those instead.</returns>
+    public bool Recover(PeerId[] gone, bool areRowsCarried, long nowMs)
     {
-        foreach (var avatar in _journal.Recover(_log.MatchLost)?.All ?? [])
+        var avatars = _journal.Recover(areRowsCarried ? null : _log.MatchLost);
+        foreach (var avatar in avatars?.All ?? [])
         {
             if (avatar.IsBot)
                 _recoveredBots[avatar.Id] = avatar;
@@ -159,6 +161,7 @@ internal sealed class RollbackMatch
         }
 
         _awaitedUntilMs = nowMs + ReturnMsMax;
+        return avatars is not null;
     }
 
     /// <summary>A bot as the recovered match has left it, which is newer than its stored state.</summary>

@@ -175,9 +175,9 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
 
     [LoggerMessage(
         LogLevel.Warning,
-        "the non-durable table {Table} has lost its {Rows} rows, because {Part} has changed"
+        "the non-durable table {Table} has lost its {Rows} rows, because {Why}"
     )]
-    public partial void LogNotCarried(string table, int rows, string part);
+    public partial void LogNotCarried(string table, int rows, string why);
 
     [LoggerMessage(LogLevel.Warning, "world {World}: {Why}")]
     public partial void LogStorageStop(string world, string why);

@@ -140,7 +140,10 @@ public static class WorldBackup
             CopyFolder(folder, copy, until, tooLate, damaged);
         }
 
-        string[] gone = [.. cut.Worlds.Keys.Where(room => room != "" && !Directory.Exists(Path.Combine(part, "rooms", room)))];
+        string[] gone =
+        [
+            .. cut.Worlds.Keys.Where(room => room != "" && !Directory.Exists(Path.Combine(part, "rooms", room))),
+        ];
         if (gone.Length > 0)
             tooLate.AddRange(cut.EarlierWriters(store, gone));
         store.Rewind(cut);

@@ -29,7 +29,9 @@ internal static class WorldRestore
         data = Path.TrimEndingDirectorySeparator(data);
         try
         {
-            return IsSameGame(from, data) ? Replace(from, data, until, dropsRooms) : Create(from, data, until, dropsRooms);
+            return IsSameGame(from, data)
+                ? Replace(from, data, until, dropsRooms)
+                : Create(from, data, until, dropsRooms);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -48,14 +50,17 @@ internal static class WorldRestore
             $"Bans, accounts and keys are as in {from}: later bans, sign-ups, revocations and deletions are missing.",
         ];
         if (File.Exists(Path.Combine(data, "payments.db")))
-            summary.Add("So is the ledger. Payments with real money start paused, until you have brought it up to date.");
+            summary.Add("So is the ledger. Payments with real money start paused.");
         return new(summary, problems);
     }
 
     private static RestoreReport Replace(string from, string data, DateTimeOffset? until, bool dropsRooms)
     {
         var next = $"{data}.restoring";
-        var replaced = Enumerable.Range(1, int.MaxValue).Select(n => $"{data}.replaced-{n}").First(one => !Path.Exists(one));
+        var replaced = Enumerable
+            .Range(1, int.MaxValue)
+            .Select(n => $"{data}.replaced-{n}")
+            .First(one => !Path.Exists(one));
         RequireStopped(data);
         if (Directory.Exists(next))
             Directory.Delete(next, recursive: true);

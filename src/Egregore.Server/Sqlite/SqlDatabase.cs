@@ -52,7 +52,10 @@ public sealed class SqlDatabase : IDisposable
 
     /// <summary>An SQLite file. Its first use creates it, for this user only.</summary>
     public static SqlDatabase InFile(string file, TimeProvider time) =>
-        new(() => ConnectTo(file), postgresLock: null, time, TaskScheduler.Default) { RewoundFile = file + RewoundSuffix };
+        new(() => ConnectTo(file), postgresLock: null, time, TaskScheduler.Default)
+        {
+            RewoundFile = file + RewoundSuffix,
+        };
 
     /// <summary>Tables in a PostgreSQL database. Names with the same first eight letters share a write lock.</summary>
     public static SqlDatabase InPostgres(

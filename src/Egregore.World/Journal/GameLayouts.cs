@@ -44,7 +44,8 @@ public sealed class GameLayouts
         IEnumerable<TableDefinition> tables,
         ReducerDefinition[] reducers,
         IEnumerable<EventDefinition> events,
-        ulong predictedHash = 0
+        ulong predictedHash = 0,
+        bool areRowsReceived = false
     )
     {
         var (writer, numbers) = (new PartWriter(), new Dictionary<string, int>(StringComparer.Ordinal));
@@ -58,7 +59,7 @@ public sealed class GameLayouts
             Add($"return value of {reducer.Name}", reducer.IsInternal ? null : reducer.Result);
         }
         foreach (var table in tables)
-            Add($"table {table.Name}", table.Schema, table.Version);
+            Add($"table {table.Name}", table.Schema, table.Version, areRowsReceived);
         foreach (var declared in events)
             Add($"event {declared.Name}", declared.Schema);
         Bytes = writer.Written[..length];

@@ -89,7 +89,7 @@ internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder,
     /// null, and changes nothing, if there is no match or these rules do not reproduce it.
     /// </summary>
     /// <param name="onLost">Gets the reason why a stored match cannot go on.</param>
-    public Avatars? Recover(Action<string> onLost)
+    public Avatars? Recover(Action<string>? onLost)
     {
         MatchPart[] parts = [.. _parts.Rows];
         var replica = new Replica(new Database(transactor.Definition), default);
@@ -125,7 +125,7 @@ internal sealed class MatchJournal(Transactor transactor, TickRecorder recorder,
 
         Avatars? Lost(string reason)
         {
-            onLost(reason);
+            onLost?.Invoke(reason);
             return null;
         }
     }

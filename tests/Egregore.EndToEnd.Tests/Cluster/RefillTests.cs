@@ -119,7 +119,7 @@ public sealed class RefillTests : IDisposable
         _postgres.Dispose();
     }
 
-    private static int[] BytesOf(IJournalStore store) => [.. store.ReadGroups(0).Select(group => group.Bytes.Span[0])];
+    private static int[] BytesOf(PgJournalStore store) => [.. store.ReadGroups(0).Select(group => group.Bytes.Span[0])];
 
     private void FailOver()
     {

@@ -9,7 +9,7 @@ namespace Egregore.Cluster.Tests;
 
 /// <summary>The records of rooms in the database. <c>RoomEndTests</c> has the rules that use them.</summary>
 [Trait("Suite", "Full")]
-public sealed class RoomStoreTests : IAsyncLifetime
+public sealed class RoomStoreTests : IAsyncLifetime, IDisposable
 {
     private const long DayMs = 86_400_000;
 
@@ -20,11 +20,9 @@ public sealed class RoomStoreTests : IAsyncLifetime
     public async Task InitializeAsync() =>
         (_data, _, _) = await ClusterDatabase.OpenAsync(OptionsOf("http://a"), seed: null, CancellationToken.None);
 
-    public async Task DisposeAsync()
-    {
-        await _data.DisposeAsync();
-        _postgres.Dispose();
-    }
+    public async Task DisposeAsync() => await _data.DisposeAsync();
+
+    public void Dispose() => _postgres.Dispose();
 
     [Fact]
     public void A_room_is_claimed_once_by_its_last_node_or_after_that_has_gone()

@@ -116,10 +116,13 @@ public sealed class RestoreTests : IDisposable
         var staked = server.Time.GetUtcNow();
         server.Time.Advance(TimeSpan.FromSeconds(1));
         await server.Worlds.CallAsync(Market.Calls.Move(player, -30, 0), "table");
-        using var closing = await server.Operator.PostAsJsonAsync("/api/console/rooms/table/close", new { reason = "over" });
+        using var closing = await server.Operator.PostAsJsonAsync(
+            "/api/console/rooms/table/close",
+            new { reason = "over" }
+        );
         closing.EnsureSuccessStatusCode();
         var rooms = server.Server.Services.GetRequiredService<GameRooms>();
-        using var patience = new CancellationTokenSource(Patience.Time);
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         while (Directory.Exists(Path.Combine(Data, "rooms", "table")))
         {
             var swept = rooms.NextSweepAsync();

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Egregore.Cluster;
+using Egregore.Cluster.Failovers;
 using Egregore.Cluster.Storage;
 using Egregore.Tools.Bench.Nodes;
 using Egregore.World.Journal;
@@ -86,7 +87,7 @@ public sealed class PgJournalStoreTests(Postgres postgres) : JournalStoreTests, 
 
     private protected override IJournalStore Open(Journal journal) => Open();
 
-    private PgJournalStore Open() => new(_data, _world, _options);
+    private PgJournalStore Open() => new(new RedoLog(_data), _world, _options);
 
     private void Run(string sql, NpgsqlConnection connection)
     {

@@ -40,8 +40,12 @@ public sealed class RestoreTests(ClubServer club) : IClassFixture<ClubServer>
     private async Task EraseAsync(PeerId player)
     {
         var database = club.Server.Services.GetRequiredService<Server.Storage.AccountStore>().Database;
-        using var patience = new CancellationTokenSource(Patience.Time);
-        while (!await database.ReadAsync(sql => sql.Exists($"SELECT 1 FROM account WHERE player = {player} AND erased = 1")))
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        while (
+            !await database.ReadAsync(sql =>
+                sql.Exists($"SELECT 1 FROM account WHERE player = {player} AND erased = 1")
+            )
+        )
         {
             club.Time.Advance(TimeSpan.FromSeconds(5));
             await Task.Delay(10, patience.Token);

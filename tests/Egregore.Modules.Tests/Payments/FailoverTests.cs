@@ -67,7 +67,7 @@ public sealed class FailoverTests : PaymentTest, IDisposable
     {
         _postgres.SwitchToStandby();
         _postgres.Promote();
-        Assert.True(SpinWait.SpinUntil(IsBack, Patience.Time));
+        Assert.True(SpinWait.SpinUntil(IsBack, TimeSpan.FromMinutes(2)));
     }
 
     private bool IsBack()

@@ -68,10 +68,10 @@ internal sealed partial class Seasons : GameSystem
         Ladders.Insert(new Ladder(token, ctx.Sender, rungs, Next: 0));
         // Backwards, so that their numbers do not give their order.
         for (var rung = isChain ? 0 : rungs - 1; rung >= 0; rung--)
-            ctx.Schedule(
-                Calls.Rung(ctx.Sender, token, rung, isChain ? stepMs : 0),
-                ctx.WorldTimeMs + ((rung + 1) * stepMs)
-            );
+        {
+            var call = Calls.Rung(ctx.Sender, token, rung, isChain ? stepMs : 0);
+            ctx.Schedule(call, ctx.WorldTimeMs + ((rung + 1) * stepMs));
+        }
     }
 
     [Reducer(Internal = true)]

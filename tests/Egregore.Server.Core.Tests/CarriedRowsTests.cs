@@ -1,0 +1,95 @@
+using Egregore.Testing;
+
+namespace Egregore.Server.Core.Tests;
+
+/// <summary>Non-durable rows survive a planned stop, and nothing else.</summary>
+public sealed partial class CarriedRowsTests
+{
+    [Theory]
+    [InlineData(null)]
+    [InlineData("den")]
+    public void A_planned_stop_keeps_them_once(string? room)
+    {
+        var world = new TestWorld<Pond>();
+        var ada = world.Join("Ada", room: room);
+        ada.Call(Pond.Calls.Feed(2_000));
+
+        Restart(world, kill: false);
+        Assert.Equal(2_000, world.Rows<Pond.Duck>(room).Count);
+
+        ada.Call(Pond.Calls.Feed(1));
+        Restart(world, kill: true);
+        Assert.Equal([new Pond.Duck(0, "first")], world.Rows<Pond.Duck>(room));
+    }
+
+    [Fact]
+    public void A_room_that_falls_asleep_loses_them()
+    {
+        var world = new TestWorld<Pond>();
+        var ada = world.Join("Ada", room: "den");
+        ada.Call(Pond.Calls.Feed(5));
+        ada.Leave();
+        world.Advance(seconds: 1);
+
+        world.Skip(TimeSpan.FromHours(1));
+
+        Assert.Single(world.Join("Bob", room: "den").Sees<Pond.Duck>());
+    }
+
+    [Fact]
+    public void A_rollback_match_goes_on_under_changed_rules()
+    {
+        var version = 1;
+        var world = new TestWorld<Race>(() => new Race(version));
+        world.Join("Ada", room: "final");
+        world.Advance(seconds: 10);
+        var before = world.Rows<Race.Lap>("final").Single().Ticks;
+
+        version = 2;
+        world.StopServer();
+        world.StartServer();
+
+        Assert.InRange(world.Rows<Race.Lap>("final").Single().Ticks, before, before + 20);
+    }
+
+    private static void Restart(TestWorld<Pond> world, bool kill)
+    {
+        world.StopServer(kill);
+        world.StartServer();
+        world.Advance(seconds: 3);
+    }
+
+    public sealed partial class Pond : Game
+    {
+        [Table(Durable = false)]
+        public partial record Duck([Key] int Id, string Name);
+
+        protected override void OnCreate(ReducerContext ctx) => Ducks.Put(new Duck(0, "first"));
+
+        [Reducer]
+        private void Feed(ReducerContext ctx, int count)
+        {
+            for (var id = 0; id < count; id++)
+                Ducks.Put(new Duck(id, "fed"));
+        }
+    }
+
+    public sealed partial class Race(int version) : Game
+    {
+        [Table(Durable = false)]
+        public partial record Lap([Key] int Id, int Ticks);
+
+        public Race()
+            : this(1) { }
+
+        public override int Version => version;
+
+        public override int PlayersMax => 2;
+
+        public override Netcode Netcode => Netcode.Rollback;
+
+        protected override IMotion Motion => new TopDown();
+
+        protected override void OnTick(ReducerContext ctx) => Laps.Put(new Lap(0, (Laps.Find(0)?.Ticks ?? 0) + 1));
+    }
+}
