@@ -23,6 +23,9 @@ internal sealed class CarriedRows(Game game, Transactor transactor, WorldLog log
     /// <summary>Whether the world has opened with such rows, and has not forgotten them yet.</summary>
     public bool AreStored => _parts.Count > 0;
 
+    /// <summary>Whether all its tables are as they were before the stop, so that no hook has to rebuild them.</summary>
+    public bool AreRestored { get; private set; }
+
     /// <summary>Call it last before the world stops.</summary>
     /// <param name="isAsleep">Whether it stops because it is empty. It then keeps only a rollback match.</param>
     public void Store(bool isAsleep)
@@ -48,7 +51,7 @@ internal sealed class CarriedRows(Game game, Transactor transactor, WorldLog log
     /// <param name="hasMatch">Whether a rollback match has been recovered, with the same public rows.</param>
     public void Restore(bool hasMatch)
     {
-        var tables = Tables().Where(table => !hasMatch || !table.Definition.IsSimulated).ToArray();
+        var tables = Tables().Where(table => !hasMatch || !table.Definition.IsSimulated).ToList();
         var reader = new PartReader([.. _parts.Rows.SelectMany(part => part.Bytes.ToArray())]);
         while (!reader.IsEnd && !reader.Failed)
         {
@@ -57,14 +60,20 @@ internal sealed class CarriedRows(Game game, Transactor transactor, WorldLog log
             List<byte[]> rows = [];
             for (var left = reader.UInt32(); left > 0 && !reader.Failed; left--)
                 rows.Add(reader.Raw(reader.UInt32()).ToArray());
-            if (Array.Find(tables, one => one.Definition.Name == name) is not { } table)
+            if (tables.Find(one => one.Definition.Name == name) is not { } table)
                 continue;
             if (LayoutOf(table).FindMismatch(layout) is null)
+            {
                 Replace(table, rows);
+                tables.Remove(table);
+            }
             else if (rows.Count > 0)
+            {
                 log.LogNotCarried(name, rows.Count, "its fields have changed");
+            }
         }
 
+        AreRestored = AreStored && tables.Count == 0;
         Forget();
     }
 
@@ -116,7 +125,9 @@ internal sealed class CarriedRows(Game game, Transactor transactor, WorldLog log
         transactor
             .Db.Tables.ToArray()
             .Where(table => table.Definition is { IsDurable: false, IsDerived: false, IsShared: false })
-            .Where(table => table.Definition.IsSimulated || IsOfGame(table.Definition.GetType().GenericTypeArguments[0]));
+            .Where(table =>
+                table.Definition.IsSimulated || IsOfGame(table.Definition.GetType().GenericTypeArguments[0])
+            );
 
     private bool IsOfGame(Type row) =>
         (row == typeof(KeyCounter) && transactor.Definition.HasNonDurableTables)

@@ -75,9 +75,9 @@ internal sealed class WorldParts
             RoomSeats = new RoomSeats(options, Sessions, transactor, room, Room, idleSeconds, services.Visits, Log);
             Pace = new RoomPace(idleSeconds, options, Sessions, services.Slots, HasFastLoops(setup.Definition));
             Ending = new RoomEnding(game, transactor, Room, Effects, Log);
-        Carried = new CarriedRows(game, transactor, Log);
         }
 
+        Carried = new CarriedRows(game, transactor, Log);
         Status = new RoomStatus(transactor, Room, Pace, setup.Room);
 
         // The netcode.
@@ -332,6 +332,7 @@ internal sealed class WorldParts
                 seating,
                 Room,
                 Waiting,
+                Carried,
                 time
             );
             ForModules = new ModuleAccess(

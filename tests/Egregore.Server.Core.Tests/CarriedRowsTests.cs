@@ -33,14 +33,15 @@ public sealed partial class CarriedRowsTests
 
         world.Skip(TimeSpan.FromHours(1));
 
-        Assert.Single(world.Join("Bob", room: "den").Sees<Pond.Duck>());
+        world.Join("Bob", room: "den");
+        Assert.Single(world.Rows<Pond.Duck>("den"));
     }
 
     [Fact]
     public void A_rollback_match_goes_on_under_changed_rules()
     {
         var version = 1;
-        var world = new TestWorld<Race>(() => new Race(version));
+        var world = new TestWorld(() => new Race(version));
         world.Join("Ada", room: "final");
         world.Advance(seconds: 10);
         var before = world.Rows<Race.Lap>("final").Single().Ticks;
@@ -86,7 +87,7 @@ public sealed partial class CarriedRowsTests
 
         public override int PlayersMax => 2;
 
-        public override Netcode Netcode => Netcode.Rollback;
+        protected override Netcode Netcode => Netcode.Rollback;
 
         protected override IMotion Motion => new TopDown();
 

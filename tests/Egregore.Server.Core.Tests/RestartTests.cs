@@ -32,6 +32,7 @@ public sealed partial class RestartTests
 
     [Theory]
     [InlineData(null, true)]
+    [InlineData("room", true)]
     [InlineData("room", false)]
     public void The_hooks_rebuild_their_non_durable_rows_and_grant_nothing_twice(string? room, bool kill)
     {
@@ -48,7 +49,7 @@ public sealed partial class RestartTests
         world.StopServer(kill);
         world.StartServer();
         Assert.Equal(
-            fighters.Select(fighter => fighter with { Health = health, Drops = 1 }),
+            fighters.Select(fighter => fighter with { Health = kill ? health : fighter.Health, Drops = 1 }),
             world.Rows<Brawl.Fighter>(room)
         );
         Assert.Equal(sam.Id, Assert.Single(world.Rows<Brawl.Fan>(room)).Id);

@@ -20,7 +20,9 @@ internal sealed record Turn(Stage Stage, Device Device, DeterministicRandom Rand
 
     /// <summary>A time from a second to a limit. Each order of magnitude is as likely as the others.</summary>
     public TimeSpan Duration(TimeSpan max) =>
-        Note(TimeSpan.FromSeconds(1 + Random.Next((int)max.TotalSeconds >> Random.Next(int.Log2((int)max.TotalSeconds)))));
+        Note(
+            TimeSpan.FromSeconds(1 + Random.Next((int)max.TotalSeconds >> Random.Next(int.Log2((int)max.TotalSeconds))))
+        );
 
     /// <summary>The step's device, for a step that does not tell its name by itself.</summary>
     public Device Actor()

@@ -222,6 +222,9 @@ internal sealed partial class Room(
         var supervisor = new WorldSupervisor(Open(), Open, time);
         supervisor.Start();
         _supervisor = supervisor;
+        // Its time stays, in case the room still cannot end.
+        _record = _record with { Problem = null };
+        TryPut(Running);
 
         WorldAuthority Open() => host.Open(name, journal, setup, _faults);
     }

@@ -17,6 +17,7 @@ internal sealed class ModuleBots(
     Seating seating,
     RoomState room,
     WaitingCalls waiting,
+    CarriedRows carried,
     TimeProvider time
 )
 {
@@ -64,8 +65,11 @@ internal sealed class ModuleBots(
             ? new CallOutcome(RefusalCode.RoomClosed, reason, 0)
             : transactor.Calls.RunAsPlayer(call, bot.Id, time.NowMs());
 
-    private void Rejoin(BotSeat bot) =>
-        transactor.Rebuild("OnJoin", new ReducerCall(EngineNames.Connect, default), bot.Id, time.NowMs());
+    private void Rejoin(BotSeat bot)
+    {
+        if (!carried.AreRestored)
+            transactor.Rebuild("OnJoin", new ReducerCall(EngineNames.Connect, default), bot.Id, time.NowMs());
+    }
 
     private Position PositionOf(Seat seat) => transactor.Definition.Motion!.Position(seat.State);
 

@@ -173,10 +173,7 @@ internal sealed partial class WorldLog(ILogger log, TimeProvider time)
     [LoggerMessage(LogLevel.Information, "schema of {World}: {Step}")]
     public partial void LogSchema(string world, string step);
 
-    [LoggerMessage(
-        LogLevel.Warning,
-        "the non-durable table {Table} has lost its {Rows} rows, because {Why}"
-    )]
+    [LoggerMessage(LogLevel.Warning, "the non-durable table {Table} has lost its {Rows} rows, because {Why}")]
     public partial void LogNotCarried(string table, int rows, string why);
 
     [LoggerMessage(LogLevel.Warning, "world {World}: {Why}")]

@@ -119,8 +119,12 @@ internal sealed class Refill(NpgsqlConnection connection, DateTime server)
     {
         var stored = 0;
         var lost = 0;
+        HashSet<Guid> lostWriters = [];
         connection.Execute(
-            "DECLARE changes CURSOR FOR SELECT writer, kind, json FROM redo_change ORDER BY at, writer, number"
+            """
+            DECLARE changes CURSOR FOR SELECT writer, kind, json FROM redo_change ORDER BY at, writer, number;
+            SAVEPOINT change
+            """
         );
         while (connection.Query<(Guid, short, byte[])>($"FETCH {PageRows} FROM changes").AsList() is [_, ..] page)
         {
@@ -134,7 +138,7 @@ internal sealed class Refill(NpgsqlConnection connection, DateTime server)
 
                 lost++;
                 if ((ChangeKind)kind != ChangeKind.Module)
-                    connection.Execute("UPDATE redo_node SET is_lost = true WHERE writer = @writer", new { writer });
+                    lostWriters.Add(writer);
             }
         }
 
@@ -142,8 +146,10 @@ internal sealed class Refill(NpgsqlConnection connection, DateTime server)
             $"""
             CLOSE changes;
             INSERT INTO redo_receipt SELECT writer, number, at FROM redo_change WHERE kind <> {(short)ChangeKind.Copy};
-            DELETE FROM redo_change
-            """
+            DELETE FROM redo_change;
+            UPDATE redo_node SET is_lost = true WHERE writer = ANY(@writers)
+            """,
+            new { writers = lostWriters.ToArray() }
         );
         return (stored, lost);
     }
@@ -152,7 +158,6 @@ internal sealed class Refill(NpgsqlConnection connection, DateTime server)
     {
         var statements = Statements.Deserialize(json);
         var fits = false;
-        connection.Execute("SAVEPOINT change");
         try
         {
             if (connection.Run(statements[0]))
@@ -165,7 +170,7 @@ internal sealed class Refill(NpgsqlConnection connection, DateTime server)
         // It has needed a transaction that is lost.
         catch (PostgresException e) when (!e.IsTransient) { }
 
-        connection.Execute(fits ? "RELEASE change" : "ROLLBACK TO change; RELEASE change");
+        connection.Execute(fits ? "RELEASE change; SAVEPOINT change" : "ROLLBACK TO change");
         return fits;
     }
 
