@@ -155,7 +155,7 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
     protected override void AdoptRows(Audience audience)
     {
         Publisher.ShowDurableState();
-        _untouched = new(_type, table.Rows.ToArray());
+        _untouched = new(table);
         audience.Reserve(table.Count);
     }
 

@@ -112,6 +112,19 @@ public sealed class OrderedMap<TKey, TValue>(World.KeyCodec<TKey> keys) : IEnume
         return copy;
     }
 
+    /// <summary>All values as they are now, in consecutive runs. It copies none of them.</summary>
+    internal List<ArraySegment<TValue>> Runs()
+    {
+        var snapshot = Snapshot();
+        List<ArraySegment<TValue>> runs = new(snapshot._chunkCount);
+        foreach (var chunk in new ReadOnlySpan<Chunk>(snapshot._chunks, 0, snapshot._chunkCount))
+        {
+            if (chunk.Count > 0)
+                runs.Add(new(chunk.Values, 0, chunk.Count));
+        }
+        return runs;
+    }
+
     /// <summary>Enumerates the values in ascending key order.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public Enumerator GetEnumerator() => new(this, hasFrom: false, default!);

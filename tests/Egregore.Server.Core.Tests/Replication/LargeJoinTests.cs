@@ -94,7 +94,9 @@ public sealed partial class LargeJoinTests(ITestOutputHelper output)
     {
         // A smaller join compiles the code first.
         Fill(10_000);
-        _world.Join("Ada").Leave();
+        Reader[] earlier = [new(_world), new(_world)];
+        _world.AdvanceUntil(() => earlier.All(player => player.HasLoaded));
+        Array.ForEach(earlier, player => player.Leave());
         Fill(1_000_000);
         _world.Advance(seconds: 30);
         var before = GC.GetTotalMemory(forceFullCollection: true);
@@ -138,16 +140,17 @@ public sealed partial class LargeJoinTests(ITestOutputHelper output)
     /// <summary>A client that reads its rows, and keeps none.</summary>
     private sealed class Reader : IVirtualClient
     {
+        private const int MessagesPerPing = 100;
+
+        private readonly VirtualConnection _connection;
+        private uint _sent;
+        private int _received;
+
         public Reader(TestWorld world)
         {
             var server = world.Server!;
-            var hello = new Hello
-            {
-                Ticket = server.Services.Tickets.IssueFor(world.Random.NextKey().Peer),
-                Protocol = ProtocolLimits.Version,
-            }.ToArray();
-            var message = new byte[EnvelopeCodec.SizeMax(hello.Length)];
-            var connection = new VirtualConnection(
+            var ticket = server.Services.Tickets.IssueFor(world.Random.NextKey().Peer);
+            _connection = new(
                 world.World(null).Router,
                 server.Port,
                 this,
@@ -155,19 +158,31 @@ public sealed partial class LargeJoinTests(ITestOutputHelper output)
                 world.Clock,
                 world.Random
             );
-            connection.SendToServer(message[..EnvelopeCodec.Write(message, Kind.Hello, sequence: 1, hello)]);
+            Send(Kind.Hello, new Hello { Ticket = ticket, Protocol = ProtocolLimits.Version }.ToArray());
         }
 
         public bool HasLoaded { get; private set; }
 
         public TestNetwork Network { get; } = new();
 
+        public void Leave() => _connection.Break();
+
         /// <summary>The last part of a message begins with that message's kind.</summary>
-        void IVirtualClient.Received(VirtualConnection connection, byte[] message) =>
+        void IVirtualClient.Received(VirtualConnection connection, byte[] message)
+        {
             HasLoaded |= Received.Of(message) is { Kind: Kind.Part, Payload: [(byte)Kind.Delta, ..] };
+            if (++_received % MessagesPerPing == 0)
+                Send(Kind.Ping, new Ping().ToArray());
+        }
 
         void IVirtualClient.Closed(VirtualConnection connection) =>
-            Assert.Fail("The server has closed the connection.");
+            Assert.True(HasLoaded, "The server has closed the connection.");
+
+        private void Send(Kind kind, byte[] payload)
+        {
+            var message = new byte[EnvelopeCodec.SizeMax(payload.Length)];
+            _connection.SendToServer(message[..EnvelopeCodec.Write(message, kind, ++_sent, payload)]);
+        }
     }
 
     internal sealed partial class Quarry : Game
