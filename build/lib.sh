@@ -41,6 +41,7 @@ need_debian() {
     # The machine of `egregore deploy`. Its sshd and systemd are installed and run only in a folder of its own.
     [ -x /usr/sbin/debootstrap ] || missing+=(debootstrap)
     command -v ssh >/dev/null || missing+=(openssh-client)
+    command -v rclone >/dev/null || missing+=(rclone)
     # A game's container image.
     command -v buildah >/dev/null || missing+=(buildah)
     command -v docker-registry >/dev/null || missing+=(docker-registry)

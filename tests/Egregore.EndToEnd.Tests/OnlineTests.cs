@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Egregore.Server;
 using Microsoft.Playwright;
 using Xunit.Abstractions;
@@ -86,6 +87,72 @@ public sealed class OnlineTests(BrowserFixture chromium, ITestOutputHelper outpu
         await ShareMachineAsync();
     }
 
+    [Fact]
+    public async Task A_game_whose_machine_is_lost_goes_on_from_a_copy_on_a_new_one()
+    {
+        await CreateGameAsync();
+        await _host.WaitForBootAsync();
+        var bucket = Directory.CreateDirectory(Path.Combine(_maker.Folder, "bucket/game"));
+        string[] serve =
+        [
+            .. _host.AtMaker,
+            "rclone",
+            "serve",
+            "webdav",
+            "--addr",
+            "203.0.113.2:8099",
+            "--dir-cache-time=0s",
+            bucket.Parent!.FullName,
+        ];
+        using var storage = new MakerCommand(_maker.Folder, _maker.Folder, serve, "nsenter");
+        await storage.WaitForOutputAsync("Server started");
+        _maker.Variables["RCLONE_CONFIG"] = Path.Combine(_maker.Folder, "rclone.conf");
+        await File.WriteAllTextAsync(
+            _maker.Variables["RCLONE_CONFIG"],
+            "[store]\ntype = webdav\nurl = http://203.0.113.2:8099\n[other]\ntype = ftp\nuser = UNRELATED\n"
+        );
+
+        await DeployAsync("root@vps --domain play.local", 0, "Where should they go?", "y\nstore:game\n");
+        var fetched = Assert.Single(Directory.GetFiles(Path.Combine(_maker.Folder, "share/egregore/backups/mygame")));
+        Assert.StartsWith("age-encryption.org/v1", await File.ReadAllTextAsync(fetched), Ordinal);
+        await _host.RunAsync("! grep -rE 'UNRELATED|AGE-SECRET-KEY' /etc /var/tmp /var/log");
+        var signingKey = await _host.RunAsync($"md5sum /var/lib/{Game}/data/truth.key");
+
+        // A daily backup reaches the storage, and displaces the oldest of 30 copies.
+        for (var day = 1; day < 30; day++)
+            await File.WriteAllTextAsync($"{bucket}/play.local-202001{day:00}T000000Z.tar.gz.age", "old");
+        await _host.RunAsync($"touch -d '3 days ago' /var/lib/{Game}/last-copy");
+        Assert.InRange(await CopyAgeHoursAsync(), 71, 73);
+        await _host.RunAsync($"echo Egregore__SessionsMax=77 >>/etc/{Game}.env; {Game} call write id=1");
+        await _host.RunAsync($"systemctl start {Game}-backup.service");
+        Assert.Equal(0, await CopyAgeHoursAsync());
+        var stored = bucket.GetFiles().Select(file => file.Name).Order().ToArray();
+        Assert.Equal((30, "play.local-20200102T000000Z.tar.gz.age"), (stored.Length, stored[0]));
+
+        await DeployAsync($"root@vps --restore {fetched} --yes", ExitCodes.Environment, "--restore is for a new one");
+        await _host.RunAsync($"systemctl stop '{Game}@*'");
+        var damaged = Path.Combine(_maker.Folder, "damaged.tar.gz.age");
+        await File.WriteAllBytesAsync(damaged, (await File.ReadAllBytesAsync(fetched))[..^1]);
+        await DeployAsync($"root@vps2 --domain far.local --restore {damaged} --yes", ExitCodes.Failed, "is damaged");
+        await DeployAsync($"root@vps2 --domain far.local --restore {fetched} --yes", 0, "Online: https://far.local");
+        await _host.RunAsync($"{Game} call expect count=0", "vps2");
+        Assert.Equal(signingKey, await _host.RunAsync($"md5sum /var/lib/{Game}/data/truth.key", "vps2"));
+
+        // The first machine comes back empty, and gets the newest daily backup.
+        await _host.RunAsync($"rm -r /opt/{Game} /var/lib/{Game} {Backups} /etc/{Game}.* /usr/local/bin/{Game}");
+        await DeployAsync("root@vps --domain play.local --restore store:game --yes", 0, $"Online: {Address}");
+        await ExpectAsync("first", notes: 1);
+        await _host.RunAsync($"grep SessionsMax=77 /etc/{Game}.env; grep store:game /etc/{Game}.copies/storage");
+
+        async Task<int> CopyAgeHoursAsync()
+        {
+            var key = $"-H \"Authorization: Bearer $(cat /var/lib/{Game}/data/operator.key)\"";
+            var overview = JsonNode.Parse(await _host.RunAsync($"curl -sk {key} {Address}/api/console/overview"))!;
+            var copied = DateTimeOffset.FromUnixTimeMilliseconds((long)overview["lastCopyMs"]!);
+            return (int)(DateTimeOffset.UtcNow - copied).TotalHours;
+        }
+    }
+
     /// <summary>docs/guides/regions.md, for a game that has run alone.</summary>
     [Fact]
     public async Task A_second_machine_becomes_a_region_with_the_shared_rows_of_the_first()
@@ -150,6 +217,8 @@ public sealed class OnlineTests(BrowserFixture chromium, ITestOutputHelper outpu
         using var build = _maker.Start("build", "--disable-build-servers");
         await build.EndsAsync();
         _maker.Variables["NUGET_CERT_REVOCATION_MODE"] = "offline";
+        _maker.Variables["XDG_CONFIG_HOME"] = Path.Combine(_maker.Folder, "config");
+        _maker.Variables["XDG_DATA_HOME"] = Path.Combine(_maker.Folder, "share");
         _maker.Variables["SSL_CERT_FILE"] = _host.RootCertificate;
     }
 

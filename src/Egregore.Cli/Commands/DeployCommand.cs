@@ -12,7 +12,7 @@ namespace Egregore.Cli.Commands;
 
 /// <summary>
 /// <c>egregore deploy</c>: puts the game in the current folder on a Debian machine (docs/guides/online.md). It connects
-/// once for the plan, and once to upload and run it. <c>host.sh</c> does the work on the machine.
+/// for the plan, to upload and run it, and to fetch a backup. <c>host.sh</c> does the work on the machine.
 /// </summary>
 internal sealed partial class DeployCommand : Command
 {
@@ -47,6 +47,14 @@ internal sealed partial class DeployCommand : Command
         Description = "With --home: the name of that machine's region, unless it has one",
         DefaultValueFactory = _ => "home",
     };
+    private readonly Option<string?> _backups = new("--backups")
+    {
+        Description = "Where daily backups go: an rclone location such as b2:bucket/game, or none [default: ask once]",
+    };
+    private readonly Option<string?> _restore = new("--restore")
+    {
+        Description = "On a new machine: start from a backup's copy, a file or the newest one in an rclone location",
+    };
     private readonly Option<bool> _yes = new("--yes", "-y") { Description = "Do not ask for confirmation" };
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Print the plan, and change nothing" };
 
@@ -77,12 +85,23 @@ internal sealed partial class DeployCommand : Command
                 );
             }
         });
+        _backups.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ Value: var place and not BackupChoices.None }] && !Rclone.IsLocation(place))
+            {
+                result.AddError(
+                    $"--backups is '{place}'; it must be an rclone location such as b2:bucket/game, or none."
+                );
+            }
+        });
         Add(_host);
         Add(_domain);
         Add(_name);
         Add(_region);
         Add(_home);
         Add(_homeRegion);
+        Add(_backups);
+        Add(_restore);
         Add(_yes);
         Add(_dryRun);
         SetAction(RunAsync);
@@ -115,8 +134,14 @@ internal sealed partial class DeployCommand : Command
             ? new NewRegion(new SshHost(home), name, regionName!, result.GetValue(_homeRegion)!)
             : null;
 
-        var (facts, steps) = await host.PlanAsync($"plan {name} {wanted} {regionName}", cancel);
-        if (facts is not [var processor, var domain, var port, .. var runtimes])
+        var copies = new BackupCopies(name);
+        var backups = new BackupChoices(result.GetValue(_backups), result.GetValue(_restore));
+        var files = await backups.ToFilesAsync(copies, cancel);
+
+        // The plan needs no secret.
+        var choices = files.Where(file => file.Key is "storage" or "source").ToDictionary();
+        var (facts, steps) = await host.PlanAsync($"plan {name} {wanted} {regionName}", cancel, choices);
+        if (facts is not [var processor, var domain, var port, var storage, .. var runtimes])
             throw new EgregoreEnvironmentException($"{destination} has sent no plan");
         var platform = processor switch
         {
@@ -135,16 +160,25 @@ internal sealed partial class DeployCommand : Command
             return ExitCodes.Success;
         if (!result.GetValue(_yes) && !await ConfirmAsync(cancel))
             return ExitCodes.Cancelled;
+        if (storage == "unknown" && !result.GetValue(_yes))
+            files = await (backups = await backups.AskAsync(cancel)).ToFilesAsync(copies, cancel);
+        files["region.env"] = region?.Settings ?? "";
 
         Console.WriteLine($"Building for {platform}...");
-        var archive = await Release.BuildAsync(project, platform, runtimes, region?.Settings ?? "", cancel);
+        var archive = await Release.BuildAsync(project, platform, runtimes, files, cancel);
         Console.WriteLine($"Uploading {archive.Length / 1e6:0} MB...");
         var interrupted =
             "If the upload was complete, the machine finishes or undoes the deploy by itself, and writes the result to "
             + $"/var/log/egregore-{name}-deploy.log. Otherwise nothing has changed.";
         using (cancel.Register(() => Console.Error.WriteLine(interrupted)))
         {
-            var code = await host.RunAsync(archive, $"apply {name} {domain} {regionName}", Console.WriteLine, cancel);
+            var code = await host.RunAsync(
+                archive,
+                $"apply {name} {domain} {regionName}",
+                Console.WriteLine,
+                cancel,
+                backups.SourceFile
+            );
             if (code == SshHost.Disconnected)
                 throw new EgregoreEnvironmentException($"the connection was lost. {interrupted}");
             if (code != 0)
@@ -153,6 +187,7 @@ internal sealed partial class DeployCommand : Command
 
         if (region is not null && !await region.AnnounceAsync(domain, cancel))
             return ExitCodes.Failed;
+        var hasCopy = await copies.FetchAsync(host, domain, cancel);
         Console.WriteLine($"Waiting for https://{domain}...");
         if (await FindProblemAsync(domain, cancel) is { } problem)
         {
@@ -174,7 +209,16 @@ internal sealed partial class DeployCommand : Command
         var sudo = destination.StartsWith("root@", StringComparison.Ordinal) ? "" : "sudo ";
         Console.WriteLine($"For the console's link, run: ssh -t {destination} {sudo}egregore-{name} console");
         Console.WriteLine($"If your provider has a firewall, also open UDP ports {udp} to {udp + 3} in it.");
-        return ExitCodes.Success;
+        if (storage == "unknown" && backups.Storage is null)
+        {
+            Console.Error.WriteLine(
+                "warning: daily backups stay on the machine. Deploy with --backups to send them away."
+            );
+        }
+
+        if (!hasCopy)
+            Console.Error.WriteLine("error: the game runs, but its backup was not copied; the reason is above.");
+        return hasCopy ? ExitCodes.Success : ExitCodes.Failed;
     }
 
     private static async Task<bool> ConfirmAsync(CancellationToken cancel)

@@ -13,14 +13,14 @@ internal static class Release
     /// <param name="project">The game's project file.</param>
     /// <param name="platform">A runtime identifier, such as <c>linux-x64</c>.</param>
     /// <param name="installed">The versions of .NET that earlier deploys have uploaded.</param>
-    /// <param name="regionSettings">For a new region; otherwise empty. They are secret, and stay off the disk.</param>
+    /// <param name="secrets">Further files, by their names. They stay off this computer's disk.</param>
     /// <param name="cancel">Stops the build.</param>
     /// <exception cref="EgregoreEnvironmentException">The SDK is missing, or the build has failed.</exception>
     public static async Task<byte[]> BuildAsync(
         string project,
         string platform,
         string[] installed,
-        string regionSettings,
+        Dictionary<string, string> secrets,
         CancellationToken cancel
     )
     {
@@ -57,7 +57,7 @@ internal static class Release
             await File.WriteAllTextAsync(Path.Combine(folder, "runtime"), version, cancel);
             string[] folders = installed.Contains(version) ? [server] : [server, dotnet];
             var files = folders.SelectMany(one => Directory.GetFiles(one, "*", SearchOption.AllDirectories));
-            return Pack(regionSettings, folder, [Path.Combine(folder, "runtime"), .. files]);
+            return Pack(secrets, folder, [Path.Combine(folder, "runtime"), .. files]);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -66,13 +66,14 @@ internal static class Release
     }
 
     /// <summary>Returns a <c>.tar.gz</c> with <c>host.sh</c>, and with files under their paths in a folder.</summary>
-    public static byte[] Pack(string regionSettings = "", string folder = "", params string[] files)
+    public static byte[] Pack(Dictionary<string, string>? secrets = null, string folder = "", params string[] files)
     {
         using var archive = new MemoryStream();
         using (var tar = new TarWriter(new GZipStream(archive, CompressionLevel.Optimal)))
         {
             Add(tar, "host.sh", Resource("host.sh"), DateTime.UnixEpoch);
-            Add(tar, "region.env", new MemoryStream(Encoding.UTF8.GetBytes(regionSettings)), DateTime.UnixEpoch);
+            foreach (var (name, text) in secrets ?? [])
+                Add(tar, name, new MemoryStream(Encoding.UTF8.GetBytes(text)), DateTime.UnixEpoch);
             foreach (var file in files)
             {
                 var name = Path.GetRelativePath(folder, file).Replace(Path.DirectorySeparatorChar, '/');
@@ -81,6 +82,14 @@ internal static class Release
         }
 
         return archive.ToArray();
+    }
+
+    /// <summary>Writes a second archive, with the copy of a backup, which may be larger than memory.</summary>
+    public static async Task PackCopyAsync(string file, Stream to)
+    {
+        await using var tar = new TarWriter(new GZipStream(to, CompressionLevel.NoCompression, leaveOpen: true));
+        await using var copy = File.OpenRead(file);
+        await tar.WriteEntryAsync(new PaxTarEntry(TarEntryType.RegularFile, "copy.age") { DataStream = copy });
     }
 
     private static void Add(TarWriter tar, string name, Stream data, DateTime time)

@@ -28,7 +28,7 @@ internal sealed class SshHost(string destination)
     ];
 
     /// <summary>
-    /// Standard input has a line with the password, and then the archive. Only a complete archive is run. The text has
+    /// Standard input has a line with the password, and then the archives. Only a complete upload is run. The text has
     /// no single quote, backslash or line break, so that every login shell passes it on unchanged.
     /// </summary>
     private static readonly string Unpack = string.Join(
@@ -38,7 +38,7 @@ internal sealed class SshHost(string destination)
         "folder=$(mktemp -d /var/tmp/egregore-upload.XXXXXX) || exit",
         "trap \"rm -rf $folder\" EXIT",
         "trap exit HUP PIPE",
-        $"timeout {UploadSecondsMax} tar --warning=no-timestamp -xzf - -C $folder "
+        $"timeout {UploadSecondsMax} tar --warning=no-timestamp -ixzf - -C $folder "
             + "|| { echo error: the upload has failed, and nothing was changed >&2; exit 1; }",
         "printf %s \"$password\" | bash $folder/host.sh \"$@\""
     );
@@ -51,16 +51,20 @@ internal sealed class SshHost(string destination)
     /// <summary>Runs a mode of <c>host.sh</c> that changes nothing. It asks for a password if sudo needs one.</summary>
     /// <returns>The words of its line of facts, and the steps.</returns>
     /// <exception cref="EgregoreEnvironmentException">The machine cannot be reached, or refuses.</exception>
-    public async Task<(string[] Facts, List<string> Steps)> PlanAsync(string arguments, CancellationToken cancel)
+    public async Task<(string[] Facts, List<string> Steps)> PlanAsync(
+        string arguments,
+        CancellationToken cancel,
+        Dictionary<string, string>? files = null
+    )
     {
         List<string> lines = [];
-        var code = await RunAsync(Release.Pack(), arguments, lines.Add, cancel);
+        var code = await RunAsync(Release.Pack(files), arguments, lines.Add, cancel);
         if (code == NeedsPassword)
         {
             Console.Write($"Password for sudo on {destination}: ");
             _password = await Task.Run(ReadPassword, cancel).WaitAsync(cancel);
             Console.WriteLine();
-            code = await RunAsync(Release.Pack(), arguments, lines.Add, cancel);
+            code = await RunAsync(Release.Pack(files), arguments, lines.Add, cancel);
         }
 
         // A login script may print lines of its own.
@@ -82,12 +86,19 @@ internal sealed class SshHost(string destination)
     /// <param name="arguments">Words that a shell does not interpret.</param>
     /// <param name="onLine">Gets each line of the standard output.</param>
     /// <param name="cancel">Closes the connection.</param>
+    /// <param name="copy">The file of a backup's copy, to upload too.</param>
     /// <exception cref="EgregoreEnvironmentException"><c>ssh</c> is missing.</exception>
-    public async Task<int> RunAsync(byte[] archive, string arguments, Action<string> onLine, CancellationToken cancel)
+    public async Task<int> RunAsync(
+        byte[] archive,
+        string arguments,
+        Action<string> onLine,
+        CancellationToken cancel,
+        string? copy = null
+    )
     {
         using var ssh = Start($"sh -c '{Unpack}' sh {arguments}");
         using var stop = cancel.Register(ssh.Kill);
-        var sending = SendAsync(ssh.StandardInput.BaseStream, archive);
+        var sending = SendAsync(ssh.StandardInput.BaseStream, archive, copy);
         while (await ssh.StandardOutput.ReadLineAsync(cancel) is { } line)
             onLine(line);
         await ssh.WaitForExitAsync(cancel);
@@ -132,7 +143,7 @@ internal sealed class SshHost(string destination)
         }
     }
 
-    private async Task SendAsync(Stream input, byte[] archive)
+    private async Task SendAsync(Stream input, byte[] archive, string? copy)
     {
         try
         {
@@ -140,6 +151,8 @@ internal sealed class SshHost(string destination)
             {
                 await input.WriteAsync(Encoding.UTF8.GetBytes(_password + "\n"));
                 await input.WriteAsync(archive);
+                if (copy is not null)
+                    await Release.PackCopyAsync(copy, input);
             }
         }
         catch (IOException)

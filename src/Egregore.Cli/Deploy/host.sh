@@ -5,6 +5,10 @@
 #       prints the steps of a deploy, or runs them with the files beside this script. The domain - is the current one
 #   host.sh plan-home|apply-home NAME DOMAIN REGION HOME_REGION
 #       likewise in the home region, for the steps that add a region at that domain
+#   host.sh key NAME
+#       prints a new key for the copies of backups, and keeps nothing of it
+#   host.sh copy NAME RECIPIENT
+#       from now on encrypts copies for that public key too; sends a new one to the storage, and prints it
 #
 # It installs itself as /usr/local/bin/egregore-NAME, which the services and the operator run.
 #
@@ -17,6 +21,7 @@ umask 022
 
 daily_backups_max=7
 other_backups_max=3
+stored_copies_max=30
 settle_seconds=2 # A version that exits within this time after its start has failed.
 caddyfile=/etc/caddy/Caddyfile
 import='import /opt/egregore-*/current/site.caddy'
@@ -27,6 +32,8 @@ use_game() {
   [[ $1 =~ ^[a-z][a-z0-9]{0,21}$ ]] || fail "'$1' is not a name for a game"
   app=egregore-$1
   home=/opt/$app state=/var/lib/$app backups=/var/backups/$app
+  # Only root reads it: the storage of daily backups, rclone's configuration, and the keys that copies are made for.
+  copies=/etc/$app.copies
   port=$(cat "$home/port" 2>/dev/null) || true
   running=$(readlink -e "$home/current") || true
 }
@@ -48,7 +55,7 @@ run_server() {
   cd -P "${release:-$home/current}/server"
   export HOME=$state DOTNET_ROOT=${PWD%/*}/dotnet Egregore__Url=http://127.0.0.1:$port Egregore__DataFolder=$state/data
   export Egregore__HostNames__0; Egregore__HostNames__0=$(cat ../domain)
-  export Egregore__UdpHost=$Egregore__HostNames__0
+  export Egregore__UdpHost=$Egregore__HostNames__0 EGREGORE_COPY_STAMP=$state/last-copy
   while IFS= read -r line || [ -n "$line" ]; do
     if [[ $line =~ ^[A-Za-z_][A-Za-z0-9_]*= ]]; then
       export "${line%$'\r'}"
@@ -110,6 +117,54 @@ back_up() {
   as_game mv -T "$backups/unverified" "$backup"
   prune_backups '*-daily' $daily_backups_max
   echo "$backup"
+  [ -s "$copies/storage" ] || return 0
+  seal "${backup##*/}"
+  send_copy
+}
+
+rclone() { command rclone --config "$copies/rclone.conf" "$@"; }
+
+# Joins an rclone location and a file's name.
+within() { if [[ $1 = *[:/] ]]; then echo "$1$2"; else echo "$1/$2"; fi; }
+
+# Prints the names of a domain's copies in an rclone location, oldest first.
+list_copies() { rclone lsf --files-only --include "$2-????????T??????Z.tar.gz.age" -- "$1" | sort; }
+
+# Encrypts a backup, with the game's settings, into a temporary file $sealed.
+seal() {
+  sealed=$(mktemp /var/tmp/egregore-copy.XXXXXX)
+  trap 'rm -f "$sealed"' EXIT
+  set -o pipefail
+  as_game tar -cz --transform "s|^$1|data|;s|^$app.env\$|settings.env|" -C "$backups" "$1" -C /etc "$app.env" |
+    age -R "$copies/recipients" >"$sealed"
+}
+
+# The console shows the age of this file.
+stamp_copy() { as_game touch "$state/last-copy"; }
+
+send_copy() {
+  local storage domain old
+  storage=$(<"$copies/storage") domain=$(<"$home/current/domain")
+  rclone copyto -- "$sealed" "$(within "$storage" "$domain-$(now).tar.gz.age")" ||
+    fail "the backup has not reached $storage; the reason is above"
+  stamp_copy
+  # The storage may forbid deletions, which protects the copies from this machine.
+  for old in $(list_copies "$storage" "$domain" | head -n -$stored_copies_max); do
+    rclone deletefile -- "$(within "$storage" "$old")" || break
+  done
+}
+
+print_copy() {
+  age -r "$1" </dev/null >/dev/null
+  grep -qsxF "$1" "$copies/recipients" || echo "$1" >>"$copies/recipients"
+  as_game rm -rf "$backups/outgoing"
+  copy_data "$backups/outgoing" >&2
+  seal outgoing
+  as_game rm -rf "$backups/outgoing"
+  base64 -w 65536 "$sealed" | sed 's/^/data: /'
+  echo 'end of the copy'
+  stamp_copy
+  [ ! -s "$copies/storage" ] || send_copy
 }
 
 restore() {
@@ -160,9 +215,17 @@ inspect() {
   [[ $domain =~ ^[a-z0-9][a-z0-9.-]*$ ]] || fail "'$domain' is not a domain"
   [ -z "$region" ] || [ -z "$running" ] || grep -qxF "Egregore__Regions__Name=$region" "/etc/$app.env" ||
     fail "$app runs on this machine already, and not as the region $region. A new region needs a new machine"
+  [ ! -e "$upload/source" ] || [ -z "$running" ] ||
+    fail "$app runs on this machine already, and --restore is for a new one. Here, use: sudo $app restore"
+  # Daily backups go on to the location that a restore reads.
+  if [ -s "$upload/source" ] && [ ! -e "$upload/storage" ] && [[ $(<"$upload/source") != *.age ]]; then
+    cp "$upload/source" "$upload/storage"
+  fi
+  local needed=(caddy curl ca-certificates age)
+  if [ -s "$upload/source" ] || [ -s "$upload/storage" ]; then needed+=(rclone); fi
   missing=()
-  for package in caddy curl ca-certificates; do
-    [ "$package" = caddy ] && [ -x /usr/bin/caddy ] && continue
+  for package in "${needed[@]}"; do
+    [[ $package = caddy || $package = rclone ]] && [ -x "/usr/bin/$package" ] && continue
     [ "$(dpkg-query -W -f '${db:Status-Status}' $package 2>/dev/null)" = installed ] || missing+=("$package")
   done
   version=$(($(printf '%s\n' "$home"/versions/* | sed 's|.*/||' | sort -n | tail -1 | tr -dc 0-9) + 1))
@@ -200,6 +263,7 @@ steps() {
   [ -n "$running" ] || step create_user "create the user $app, with data in $state and settings in /etc/$app.env"
   [ -z "$region" ] || step join_home "make it the region $region, with the home region's key in /etc/$app.env"
   step install_version "install version $version in $home, its service, daily backups and the command $app"
+  [ ! -e "$upload/source" ] || step unpack_copy "restore the data and the settings from the backup's copy"
   step try_version "try it on a copy of the data, without network"
   if ufw status 2>/dev/null | grep -q 'Status: active' && ! ufw status | grep -q "^$udp "; then
     step open_ports "open 80/tcp, 443/tcp and $udp in ufw"
@@ -215,6 +279,11 @@ steps() {
       step switch "replace version ${running##*/}, and MOVE the game from $served to $domain, which disconnects players"
     fi
     step prune_versions "delete versions that neither run nor belong to a backup"
+  fi
+  if [ -s "$upload/storage" ]; then
+    step use_storage "send daily backups, encrypted, to $(<"$upload/storage"), with your settings of that remote"
+  elif [ -e "$upload/storage" ]; then
+    step use_storage "keep daily backups only on this machine"
   fi
 }
 
@@ -250,6 +319,35 @@ change_settings() {
   install -m 640 -g "$app" /dev/stdin "/etc/$app.env.new" <<<"$settings"
   sync "/etc/$app.env.new"
   mv "/etc/$app.env.new" "/etc/$app.env"
+}
+
+use_storage() {
+  if [ -s "$upload/storage" ]; then write 600 "$copies/rclone.conf" <"$upload/rclone.conf"; fi
+  write 600 "$copies/storage" <"$upload/storage"
+}
+
+unpack_copy() {
+  local source unpacked=$state/unpacked
+  source=$(<"$upload/source")
+  if [ -n "$source" ]; then
+    if [[ $source != *.age ]]; then
+      local newest
+      newest=$(copies=$upload list_copies "$source" "$domain" | tail -1)
+      [ -n "$newest" ] || fail "$source has no copy of $domain. For another domain's, name its file"
+      source=$(within "$source" "$newest")
+    fi
+    echo "    $source"
+    copies=$upload rclone copyto -- "$source" "$upload/copy.age"
+  fi
+  as_game rm -rf "$unpacked"
+  as_game mkdir -m 700 "$unpacked"
+  (set -o pipefail && age -d -i "$upload/backups.key" "$upload/copy.age" | as_game tar -xz -C "$unpacked") ||
+    fail "the copy is damaged, or was made for another key"
+  # A failed first deploy may have left data behind.
+  as_game rmdir "$state/data" 2>/dev/null || as_game mv -T "$state/data" "$backups/$(now)-replaced"
+  as_game cat "$unpacked/settings.env" | change_settings ''
+  release=$new egregore restore "$unpacked/data" --data "$state/data" || [ $? = 1 ]
+  as_game rm -rf "$unpacked"
 }
 
 join_home() { change_settings '^Egregore__Regions__' <"$upload/region.env"; }
@@ -309,6 +407,7 @@ install_version() {
   echo "$domain" >"$new/domain"
   site >"$new/site.caddy"
 
+  install -d -m 700 "$copies"
   write 755 "/usr/local/bin/$app" <"$0"
   write 644 "$units/$app@.service" <<END
 # A template, because two versions run during a deploy. Each deploy overwrites this file: use systemctl edit.
@@ -451,14 +550,17 @@ deploy() {
   mode=$1 upload=$(dirname "$0")
   if [[ $mode = apply* ]]; then lock 0; fi
   use_game "$2"
-  if [[ $mode = *-home ]]; then
-    add_region "${@:3}"
-    return
-  fi
+  case $mode in
+    *-home) add_region "${@:3}"; return ;;
+    key) set -o pipefail; age-keygen 2>/dev/null | sed 's/^/key: /'; return ;;
+    copy) lock 3600; print_copy "$3"; return ;;
+  esac
   inspect "${@:3}"
   new=$home/versions/$version
   if [ "$mode" = plan ]; then
-    echo "facts: $(dpkg --print-architecture) $domain $port $(ls "$home/dotnet" 2>/dev/null | xargs)"
+    local storage=unknown
+    if [ -e "$copies/storage" ] || [ -e "$upload/storage" ]; then storage=chosen; fi
+    echo "facts: $(dpkg --print-architecture) $domain $port $storage $(ls "$home/dotnet" 2>/dev/null | xargs)"
   else
     # tee outlives a lost connection, so the deploy goes on to its end.
     exec > >(tee -p "/var/log/$app-deploy.log" 9>&-) 2>&1
@@ -476,7 +578,7 @@ operate() {
       cat <<END
 $app console                  print the console's address, with its key
 $app restart                  apply /etc/$app.env without ending a match
-$app backup                   make a daily backup now
+$app backup                   make a daily backup now, and send it to its storage
 $app restore BACKUP [OPTIONS] replace the data with a backup, and keep the replaced data
 $app COMMAND                  run a command of egregore, such as status
 

@@ -25,12 +25,11 @@ internal sealed record OperatorInfo(string Name, IReadOnlyList<string> Roles, st
 /// <param name="Rooms">Rooms and zones that run.</param>
 /// <param name="Nodes">Each node's part.</param>
 /// <param name="Silent">The nodes that have not answered, and are missing from these numbers.</param>
-internal sealed record Overview(
-    WorldLoad Total,
-    int Rooms,
-    IReadOnlyList<NodeLoad> Nodes,
-    IReadOnlyList<string> Silent
-);
+internal sealed record Overview(WorldLoad Total, int Rooms, IReadOnlyList<NodeLoad> Nodes, IReadOnlyList<string> Silent)
+{
+    /// <summary>When a backup last left the machine: 0 for never, and null unless the host keeps track.</summary>
+    public long? LastCopyMs { get; init; }
+}
 
 /// <summary>An announcement.</summary>
 /// <param name="Text">1 to 200 characters.</param>
@@ -88,8 +87,17 @@ internal static class ConsoleApi
             loads.Sum(node => node.Rooms),
             loads,
             silent
-        );
+        )
+        {
+            LastCopyMs = FindLastCopyMs(),
+        };
     }
+
+    /// <summary>The script that copies backups touches this file. A missing file is from the year 1601.</summary>
+    private static long? FindLastCopyMs() =>
+        Environment.GetEnvironmentVariable("EGREGORE_COPY_STAMP") is { Length: > 0 } stamp
+            ? Math.Max(0, new DateTimeOffset(File.GetLastWriteTimeUtc(stamp)).ToUnixTimeMilliseconds())
+            : null;
 
     private static Task<HistoryReport> HistoryAsync(LoadHistory history, string range = "hour") =>
         LoadHistory.Ranges.TryGetValue(range, out var found)

@@ -1,6 +1,7 @@
 import { useContext, useState } from 'react';
 import { formatCount, formatMs } from '../ui/format';
 import { Chart } from './Chart';
+import { LastCopy } from './LastCopy';
 import { Mesh } from './Mesh';
 import { Draining, Nodes, Versions } from './Nodes';
 import { Announce, RoomTable } from './Rooms';
@@ -37,6 +38,7 @@ export function OverviewPage() {
       <Problem error={error} />
       <Silent nodes={now?.silent} />
       <Draining loads={now?.nodes} />
+      <LastCopy atMs={now?.lastCopyMs} />
       {relayed > 50 && (
         <p role="alert" className="problem">
           The server relays {relayed} % of the traffic between players, because they have no direct links. Make sure

@@ -45,6 +45,7 @@ export interface Overview {
   rooms: number;
   nodes: NodeLoad[];
   silent: string[];
+  lastCopyMs?: number;
 }
 
 export interface HistoryReport {
