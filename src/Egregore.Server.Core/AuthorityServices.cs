@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Egregore.Server.Core.Effects;
+using Egregore.Server.Core.Faults;
 using Egregore.Server.Core.Identity;
 using Egregore.Server.Core.Immunity;
 using Egregore.Server.Core.Links;
@@ -61,6 +62,8 @@ internal sealed record AuthorityServices(
 
     public OperatorSanctions Sanctions { get; } = new();
 
+    public AcceptedLosses AcceptedLosses { get; } = new();
+
     public AddressBudgets Budgets { get; } = new(Options, Slots, Time);
 
     /// <summary>For the main world and its zones. Each room has its own.</summary>
@@ -72,9 +75,6 @@ internal sealed record AuthorityServices(
     /// <summary>Null in a game without accounts, where each device is a player.</summary>
     public AccountDirectory? Accounts { get; init; } =
         (AccountDirectory?)ForModules.GetService(typeof(AccountDirectory));
-
-    /// <summary>Null except during development.</summary>
-    public CarriedRows? Carried { get; } = (CarriedRows?)ForModules.GetService(typeof(CarriedRows));
 
     /// <summary>More slots than sessions: some connections are being replaced, or have not sent a hello yet.</summary>
     public static AddressSlots SlotsFor(AuthorityOptions options) =>

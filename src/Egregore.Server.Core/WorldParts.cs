@@ -4,6 +4,7 @@ using Egregore.Server.Core.Identity;
 using Egregore.Server.Core.Immunity;
 using Egregore.Server.Core.Joining;
 using Egregore.Server.Core.Leaving;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Links;
 using Egregore.Server.Core.Loop;
 using Egregore.Server.Core.Movement;
@@ -60,8 +61,8 @@ internal sealed class WorldParts
         Waiting = new WaitingCalls(time);
         Modules = new ModuleSet(transactor.Db, Sender, Log);
         Attendance = new RatedAttendance(transactor, Sessions);
-        if (setup.ReachableSinceMs is { } sinceMs)
-            transactor.Sessions.AwaitResume(sinceMs);
+        if (setup.OpensOnDemand)
+            transactor.Sessions.AwaitResume(time.NowMs());
         var gameLog = ConnectGameLog(services);
         if (setup.Definition.FindReducer(EffectCalls.Reducer) is not null)
             Effects = new EffectRunner(settings, transactor, Sessions, services, gameLog, setup.Log);
@@ -73,9 +74,11 @@ internal sealed class WorldParts
             var idleSeconds = game.RoomIdleSeconds;
             RoomSeats = new RoomSeats(options, Sessions, transactor, room, Room, idleSeconds, services.Visits, Log);
             Pace = new RoomPace(idleSeconds, options, Sessions, services.Slots, HasFastLoops(setup.Definition));
+            Ending = new RoomEnding(game, transactor, Room, Effects, Log);
+        Carried = new CarriedRows(game, transactor, Log);
         }
 
-        Status = new RoomStatus(transactor, Room, Sessions, Pace);
+        Status = new RoomStatus(transactor, Room, Pace, setup.Room);
 
         // The netcode.
         Links = new LinkControl(settings, transactor.Db, Sessions, services);
@@ -135,18 +138,7 @@ internal sealed class WorldParts
             time
         );
         Kicks = new Kicks(options, kicked, Sessions, Seats, departures, Bots);
-        Sweeper = new SessionSweeper(
-            settings,
-            transactor,
-            Sessions,
-            Room,
-            Status,
-            departures,
-            bans,
-            Kicks,
-            Attendance,
-            Log
-        );
+        Sweeper = new SessionSweeper(settings, transactor, Sessions, Room, departures, bans, Kicks, Attendance, Log);
 
         Loop = new WorldLoop(transactor, setup.Store, work, LoopOptionsOf(settings), time, setup.Schedulers);
         try
@@ -405,6 +397,11 @@ internal sealed class WorldParts
     /// <inheritdoc cref="RoomSeats"/>
     public RoomPace? Pace { get; }
 
+    /// <inheritdoc cref="RoomSeats"/>
+    public RoomEnding? Ending { get; }
+
+    public CarriedRows Carried { get; }
+
     public RoomStatus Status { get; }
 
     public LinkControl Links { get; }
@@ -497,7 +494,10 @@ internal sealed class WorldParts
             LoopCatchUpMsMax = Math.Max(new TransactorOptions().LoopCatchUpMsMax, 2_000 / Settings.Options.TickRateHz),
             RandomSecret = services.Random.NextBytes(32),
         };
-        var world = setup.Shared is var (data, key) ? data.OpenWorld(key, setup.Store, Open) : Open(null);
+        // A player's device has neither an operator nor a backup.
+        var acceptsLoss =
+            services.IsHostedByPlayer || services.AcceptedLosses.TryTake(Settings.RoomName, services.Time.NowMs());
+        var world = setup.Shared is var (data, key) ? data.OpenWorld(key, setup.Store, Open) : Open(new());
         var transactor = world.Transactor;
         if (world.Damage is { } damage)
             Log.LogDamage(damage.ToString(), transactor.Transaction, world.SetAside ?? "");
@@ -510,8 +510,17 @@ internal sealed class WorldParts
         transactor.Journal.RecordsAllCalls = services.IsHostedByPlayer && Settings.IsRollback;
         return transactor;
 
-        RecoveredWorld Open(RecoveryOptions? recovery) =>
-            WorldRecovery.Open(setup.Definition, setup.Store, output, options, recovery);
+        RecoveredWorld Open(RecoveryOptions recovery) =>
+            WorldRecovery.Open(
+                setup.Definition,
+                setup.Store,
+                output,
+                options,
+                recovery with
+                {
+                    AcceptsLoss = acceptsLoss,
+                }
+            );
     }
 
     /// <summary>Gives reducers their <c>ctx.Log</c>.</summary>

@@ -1,3 +1,4 @@
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Shared;
 using Egregore.Server.Rooms;
 using Egregore.Server.Sqlite;
@@ -50,7 +51,7 @@ public static class WorldBackup
             var shared = Path.Combine(SqliteSharedStore.FolderIn(from), SqliteSharedStore.FileName);
             SqliteSharedStore.CheckFolder(SqliteSharedStore.FolderIn(from));
             var ends = SqliteBackup.FindEnds(() => ZoneJournals(from).Append(shared).Where(File.Exists));
-            CopyFolder(from, part, until, rooms, damaged, except: SqliteSharedStore.FolderName);
+            CopyFolder(from, part, until, rooms, damaged, SqliteSharedStore.FolderName, EndedRoomFolders.FolderName);
             if (rooms.Remove(Path.GetFileName(part)) || rooms.Exists(RoomNames.IsZone))
             {
                 throw new EgregoreEnvironmentException(
@@ -65,6 +66,7 @@ public static class WorldBackup
                     continue;
                 if (!SqliteBackup.Rewind(journal, ends.GetValueOrDefault(original, 1)))
                     throw new EgregoreEnvironmentException($"{original} changed too much during the copy; try again");
+                ForgetWhenDue(journal);
             }
 
             if (Directory.Exists(Path.GetDirectoryName(shared)))
@@ -97,7 +99,7 @@ public static class WorldBackup
                 .. damaged.Select(one => $"{one.Journal} is damaged, and so is its copy: {one.Problem}"),
                 .. rooms.Select(room =>
                     dropped.Contains(room)
-                        ? $"Room {room} is left out: its players have lost what they had in it. {from} still has it."
+                        ? $"Room {room} is left out: its players have lost what they had in it."
                         : $"Room {room} keeps its latest state: its journal does not reach back that far."
                 ),
             ];
@@ -129,6 +131,21 @@ public static class WorldBackup
                     ? $"the shared tables in {from} changed too much during the copy; try again"
                     : $"{from} does not reach back to {until:u}; use an earlier backup"
             );
+        // The shared tables forget what such a room has paid out, so it has to hold that again.
+        foreach (var (room, folder) in new EndedRoomFolders(from).Find(cut.WrittenMs))
+        {
+            var copy = Path.Combine(part, "rooms", room);
+            Clear(copy);
+            tooLate.Remove(room);
+            CopyFolder(folder, copy, until, tooLate, damaged);
+        }
+
+        string[] gone =
+        [
+            .. cut.Worlds.Keys.Where(room => room != "" && !Directory.Exists(Path.Combine(part, "rooms", room))),
+        ];
+        if (gone.Length > 0)
+            tooLate.AddRange(cut.EarlierWriters(store, gone));
         store.Rewind(cut);
 
         // Such a room would keep the coins and items that the shared tables get back.
@@ -138,16 +155,17 @@ public static class WorldBackup
         {
             var journal = Path.Combine(world == "" ? "" : Path.Combine("rooms", world), "world.db");
             var (original, copy) = (Path.Combine(from, journal), Path.Combine(part, journal));
-            if (
-                File.Exists(copy)
-                && !damaged.Exists(one => one.Journal == original)
-                && !SqliteBackup.Rewind(copy, (long)group)
-            )
-            {
+            if (!File.Exists(copy) || damaged.Exists(one => one.Journal == original))
+                continue;
+            if (!SqliteBackup.Rewind(copy, (long)group))
                 throw new EgregoreEnvironmentException($"{original} changed too much during the copy; try again");
-            }
+            ForgetWhenDue(copy);
         }
     }
+
+    /// <summary>A room whose record does not fit its journal could sleep through a timer. Without one, it wakes.</summary>
+    private static void ForgetWhenDue(string journal) =>
+        File.Delete(Path.Combine(Path.GetDirectoryName(journal)!, RoomFolders.StateFile));
 
     /// <summary>The journals of the main world, which may have many zones.</summary>
     private static IEnumerable<string> ZoneJournals(string data)
@@ -171,14 +189,14 @@ public static class WorldBackup
         DateTimeOffset? until,
         List<string> tooLate,
         List<(string Journal, string Problem)> damaged,
-        string? except = null
+        params string[] except
     )
     {
         PrivateFolder.Create(to);
         // Zones first, while their journals still reach back to the beginning of the copy.
         foreach (var folder in Directory.EnumerateDirectories(from).OrderByDescending(IsZone))
         {
-            if (Path.GetFileName(folder) == except)
+            if (except.Contains(Path.GetFileName(folder)))
                 continue;
             var copy = Path.Combine(to, Path.GetFileName(folder));
             try
@@ -192,6 +210,7 @@ public static class WorldBackup
             }
         }
 
+        var record = RoomFolders.ReadFolder(from);
         // A lock file that names a group stands for its journal, also if that is missing.
         var own = Path.Combine(from, "world.db");
         string[] expected = new FileInfo(own + ".lock") is { Exists: true, Length: > 0 } ? [own] : [];
@@ -217,6 +236,8 @@ public static class WorldBackup
         }
 
         var journal = Path.Combine(to, "world.db");
+        if (until is not null || RoomFolders.ReadFolder(from) != record)
+            ForgetWhenDue(journal);
         try
         {
             var exists = new FileInfo(journal) is { Exists: true, Length: > 0 };

@@ -25,7 +25,14 @@ internal sealed record OperatorInfo(string Name, IReadOnlyList<string> Roles, st
 /// <param name="Rooms">Rooms and zones that run.</param>
 /// <param name="Nodes">Each node's part.</param>
 /// <param name="Silent">The nodes that have not answered, and are missing from these numbers.</param>
-internal sealed record Overview(WorldLoad Total, int Rooms, IReadOnlyList<NodeLoad> Nodes, IReadOnlyList<string> Silent)
+/// <param name="Closed">The first 200 worlds that cannot open or end.</param>
+internal sealed record Overview(
+    WorldLoad Total,
+    int Rooms,
+    IReadOnlyList<NodeLoad> Nodes,
+    IReadOnlyList<string> Silent,
+    IReadOnlyList<ClosedWorld> Closed
+)
 {
     /// <summary>When a backup last left the machine: 0 for never, and null unless the host keeps track.</summary>
     public long? LastCopyMs { get; init; }
@@ -79,14 +86,15 @@ internal static class ConsoleApi
         };
     }
 
-    private static async Task<Overview> OverviewAsync(NodeRequests nodes)
+    private static async Task<Overview> OverviewAsync(NodeRequests nodes, ClosedWorlds closed)
     {
         var (loads, silent) = await nodes.AskAsync<NodeLoad>(new(NodeOperation.Load));
         return new Overview(
             WorldLoad.Sum(loads.Select(node => node.Load)),
             loads.Sum(node => node.Rooms),
             loads,
-            silent
+            silent,
+            closed.List()
         )
         {
             LastCopyMs = FindLastCopyMs(),

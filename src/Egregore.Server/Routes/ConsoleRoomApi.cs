@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Egregore.Protocol;
 using Egregore.Server.Access;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Nodes;
 using Egregore.Server.Operations;
 using Egregore.Server.Rooms;
@@ -31,7 +32,7 @@ internal static class ConsoleRoomApi
         ["suspects"] = room => room.Suspects,
     };
 
-    public static void Map(RouteGroupBuilder reads, RouteGroupBuilder actions)
+    public static void Map(RouteGroupBuilder reads, RouteGroupBuilder actions, RouteGroupBuilder repairs)
     {
         reads
             .MapGet("/rooms", ListAsync)
@@ -66,7 +67,11 @@ internal static class ConsoleRoomApi
         actions
             .MapPost("/rooms/{room}/close", CloseAsync)
             .WithCost(RoomLookup.WakeCost)
-            .WithSummary("Disconnects a room's players, and deletes it with its rows");
+            .WithSummary("Disconnects a room's players, runs OnRoomEnd, and deletes it with its rows");
+        repairs
+            .MapPost("/rooms/{room}/accept-loss", AcceptLossAsync)
+            .WithCost(RoomLookup.WakeCost)
+            .WithSummary("Opens a closed world without the transactions that its journal has lost");
     }
 
     private static async Task<T> AskAsync<T>(NodeRequests nodes, NodeRequest request)
@@ -129,10 +134,19 @@ internal static class ConsoleRoomApi
     {
         var reason = TextOf(body.Reason, "reason");
         context.Audit(reason);
-        var outcome = await calls.CallAsync(Egregore.Rooms.CloseCall(reason), RoomOf(room), creates: false);
-        return outcome.Code is RefusalCode.None or RefusalCode.RoomClosed
+        var outcome = await calls.CallAsync(RoomEnds.ByOperator(reason), RoomOf(room), creates: false);
+        return outcome.Code == RefusalCode.None
             ? TypedResults.NoContent()
             : throw new InvalidOperationException($"The room is not closed: {outcome.Text}");
+    }
+
+    private static async Task<ClosedWorld> AcceptLossAsync(string room, HttpContext context, ClosedWorlds closed)
+    {
+        var name = NameOf(room);
+        var world = closed.List().FirstOrDefault(one => one.Room == name) ?? throw Missing($"{name} is not closed.");
+        context.Audit(world.Problem);
+        await closed.AcceptLossAsync(name);
+        return world;
     }
 
     private static string RoomOf(string room) =>

@@ -12,6 +12,9 @@ namespace Egregore.Server.Sqlite;
 /// </summary>
 public sealed class SqlDatabase : IDisposable
 {
+    /// <summary>A file with this ending says that a restore has rewound the game, but not the database beside it.</summary>
+    internal const string RewoundSuffix = ".rewound";
+
     private const int WritesWaitingMax = 4_096;
     private const int ReadersMax = 3;
     private const int ReadWaitMs = 5_000;
@@ -40,15 +43,30 @@ public sealed class SqlDatabase : IDisposable
     /// <summary>The clock, in milliseconds since the Unix epoch.</summary>
     public long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
+    /// <summary>Runs once, before the next write, if a failover of a cluster's database may have lost some.</summary>
+    public Action<Sql>? AfterLoss { get; set; }
+
+    private ISqlCommitter? Committer { get; init; }
+
+    private string? RewoundFile { get; init; }
+
     /// <summary>An SQLite file. Its first use creates it, for this user only.</summary>
     public static SqlDatabase InFile(string file, TimeProvider time) =>
-        new(() => ConnectTo(file), postgresLock: null, time, TaskScheduler.Default);
+        new(() => ConnectTo(file), postgresLock: null, time, TaskScheduler.Default)
+        {
+            RewoundFile = file + RewoundSuffix,
+        };
 
     /// <summary>Tables in a PostgreSQL database. Names with the same first eight letters share a write lock.</summary>
-    public static SqlDatabase InPostgres(DbDataSource source, string name, TimeProvider time)
+    public static SqlDatabase InPostgres(
+        DbDataSource source,
+        string name,
+        TimeProvider time,
+        ISqlCommitter? committer = null
+    )
     {
         var key = BinaryPrimitives.ReadInt64BigEndian(Encoding.ASCII.GetBytes(name.ToUpperInvariant().PadRight(8)));
-        return new(source.OpenConnection, key, time, TaskScheduler.Default);
+        return new(source.OpenConnection, key, time, TaskScheduler.Default) { Committer = committer };
     }
 
     internal static DbConnection ConnectTo(string file)
@@ -121,6 +139,19 @@ public sealed class SqlDatabase : IDisposable
         return waiting.Task;
     }
 
+    /// <summary>
+    /// Runs a write if <c>egregore restore</c> has rewound the game since the last such call, but not these tables.
+    /// Call it at the start, to apply again what the game has forgotten. After a crash, it may run twice.
+    /// </summary>
+    /// <inheritdoc cref="WriteAsync(Action{Sql})" path="/exception"/>
+    public async Task WriteIfRewoundAsync(Action<Sql> write)
+    {
+        if (!File.Exists(RewoundFile))
+            return;
+        await WriteAsync(write);
+        File.Delete(RewoundFile);
+    }
+
     /// <inheritdoc/>
     public void Dispose()
     {
@@ -163,8 +194,19 @@ public sealed class SqlDatabase : IDisposable
         {
             Begin(sql, writes);
             sql.NowMs = NowMs;
-            run(sql);
-            sql.Run($"COMMIT");
+            if (writes && Committer is { } committer && _postgresLock is { } writeLock)
+            {
+                sql.Changes = [];
+                if (AfterLoss is { } recover && committer.TakeLoss(sql, writeLock))
+                    recover(sql);
+                run(sql);
+                committer.Commit(sql.Connection, writeLock, sql.Changes);
+            }
+            else
+            {
+                run(sql);
+                sql.Run($"COMMIT");
+            }
         }
         catch
         {

@@ -37,6 +37,11 @@ export function OverviewPage() {
       </div>
       <Problem error={error} />
       <Silent nodes={now?.silent} />
+      {now?.closed.map(({ room, problem }) => (
+        <p key={room} role="alert" className="problem">
+          <RoomLink room={room} />: {problem}
+        </p>
+      ))}
       <Draining loads={now?.nodes} />
       <LastCopy atMs={now?.lastCopyMs} />
       {relayed > 50 && (

@@ -20,7 +20,8 @@ internal static class ClusterDatabase
 
     private static readonly SqlSteps Steps = new(
         First: 9,
-        new SqlStep(SqlStep.Embedded(typeof(ClusterDatabase), "schema.sql"))
+        new SqlStep(SqlStep.Embedded(typeof(ClusterDatabase), "schema.sql")),
+        new SqlStep(SqlStep.Embedded(typeof(ClusterDatabase), "schema-10.sql"))
     );
 
     /// <summary>Connects, and creates or upgrades the tables.</summary>
@@ -109,7 +110,7 @@ internal static class ClusterDatabase
         return (await connection.QueryAsync<T>(new CommandDefinition(sql, values, cancellationToken: cancel))).AsList();
     }
 
-    private static NpgsqlConnectionStringBuilder Settings(string database)
+    public static NpgsqlConnectionStringBuilder Settings(string database)
     {
         try
         {
@@ -130,7 +131,7 @@ internal static class ClusterDatabase
         }
     }
 
-    private static string Reason(NpgsqlException exception) =>
+    public static string Reason(NpgsqlException exception) =>
         exception switch
         {
             // An unknown database, or a refused login.
