@@ -32,7 +32,11 @@ internal sealed record Overview(
     IReadOnlyList<NodeLoad> Nodes,
     IReadOnlyList<string> Silent,
     IReadOnlyList<ClosedWorld> Closed
-);
+)
+{
+    /// <summary>When a backup last left the machine: 0 for never, and null unless the host keeps track.</summary>
+    public long? LastCopyMs { get; init; }
+}
 
 /// <summary>An announcement.</summary>
 /// <param name="Text">1 to 200 characters.</param>
@@ -91,8 +95,17 @@ internal static class ConsoleApi
             loads,
             silent,
             closed.List()
-        );
+        )
+        {
+            LastCopyMs = FindLastCopyMs(),
+        };
     }
+
+    /// <summary>The script that copies backups touches this file. A missing file is from the year 1601.</summary>
+    private static long? FindLastCopyMs() =>
+        Environment.GetEnvironmentVariable("EGREGORE_COPY_STAMP") is { Length: > 0 } stamp
+            ? Math.Max(0, new DateTimeOffset(File.GetLastWriteTimeUtc(stamp)).ToUnixTimeMilliseconds())
+            : null;
 
     private static Task<HistoryReport> HistoryAsync(LoadHistory history, string range = "hour") =>
         LoadHistory.Ranges.TryGetValue(range, out var found)

@@ -47,6 +47,7 @@ export interface Overview {
   silent: string[];
   /** The worlds that cannot open or end. */
   closed: { room: string; problem: string }[];
+  lastCopyMs?: number;
 }
 
 export interface HistoryReport {
