@@ -133,8 +133,8 @@ public abstract partial class GameSystem
     /// <example><code>
     /// protected override void OnRoomEnd(ReducerContext ctx, RoomEnd end)
     /// {
-    ///     foreach (var stake in Stakes.Rows)
-    ///         Pay(stake.Player, stake.Coins);
+    ///     foreach (var call in end.Calls)
+    ///         call.Run(ctx);
     /// }
     /// </code></example>
     protected virtual void OnRoomEnd(ReducerContext ctx, RoomEnd end) { }

@@ -260,6 +260,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     private void Resume(PeerId[] gone, long nowMs)
     {
         Status.Start(Settings.IsRoom, nowMs);
+        _parts.Ending?.StopPlay();
         // The stored match and the carried rows are newer than what the hooks rebuild, and replace that.
         _parts.Spawner.RebuildRows(nowMs);
         var hasMatch = _parts.Motion.Rollback?.Recover(gone, areRowsCarried: _parts.Carried.AreStored, nowMs);

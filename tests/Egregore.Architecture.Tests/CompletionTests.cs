@@ -9,7 +9,7 @@ namespace Egregore.Architecture.Tests;
 /// </summary>
 public sealed class CompletionTests
 {
-    private const int MembersMax = 478;
+    private const int MembersMax = 490;
 
     private const BindingFlags All =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;

@@ -171,12 +171,20 @@ restore() {
   local from=$1
   [[ $from = /* ]] || from=$backups/$from
   as_game rm -rf "$state/restored"
-  egregore restore "$from" --data "$state/restored" "${@:2}" || [ $? = 1 ]
+  local summary replaced=$state/data.replaced-1
+  as_game rm -rf "$replaced"
+  summary=$(egregore restore "$from" --data "$state/restored" "${@:2}") || [ $? = 1 ]
   systemctl stop "$app@*"
   backup=$backups/$(now)-replaced
-  as_game mv -T "$state/data" "$state/${backup##*/}"
-  as_game mv -T "$state/restored" "$state/data"
-  as_game mv -T "$state/${backup##*/}" "$backup"
+  # This keeps the present bans, accounts and ledger. It is refused if the present data has lost the game's key.
+  egregore restore "$state/restored" --data "$state/data" || true
+  if [ ! -d "$replaced" ]; then
+    echo "$summary"
+    as_game mv -T "$state/data" "$replaced"
+    as_game mv -T "$state/restored" "$state/data"
+  fi
+  as_game rm -rf "$state/restored"
+  as_game mv -T "$replaced" "$backup"
   # A later version would migrate the data again.
   if [[ $from =~ ^$backups/[0-9TZ]+-version-([0-9]+)/?$ ]] && [ -d "$home/versions/${BASH_REMATCH[1]}" ]; then
     select_version "$home/versions/${BASH_REMATCH[1]}" || true

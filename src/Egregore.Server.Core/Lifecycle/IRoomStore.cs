@@ -24,7 +24,9 @@ public interface IRoomStore
     /// <summary>How many rooms a player has created. A store may answer 0 for a player far below its share.</summary>
     int CountOf(PeerId creator);
 
-    /// <summary>How many rooms a site has asked for: an IPv4 address, or the text that begins an IPv6 network.</summary>
+    /// <summary>
+    /// How many rooms a site has asked for: an IPv4 address, or the text that begins an IPv6 network.
+    /// </summary>
     int CountOfSite(string site);
 
     /// <summary>A room's record; null if there is no such room.</summary>

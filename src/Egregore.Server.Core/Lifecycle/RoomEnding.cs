@@ -51,9 +51,12 @@ internal sealed class RoomEnding(Game game, Transactor transactor, RoomState roo
             transactor.Run(RoomEnds.Expire, sender: default, nowMs);
     }
 
+    /// <summary>Stops the bots and hooks of a closed room that is empty. Call it before the first tick too.</summary>
+    public void StopPlay() => transactor.Scheduler.IsPlayOver = IsDeserted;
+
     public void Tick(long nowMs)
     {
-        transactor.Scheduler.IsPlayOver = IsDeserted;
+        StopPlay();
         if (!IsDue())
             return;
         var outcome = transactor.Run(RoomEnds.End, sender: default, nowMs);

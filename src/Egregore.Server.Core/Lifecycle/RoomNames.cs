@@ -5,7 +5,8 @@ namespace Egregore.Server.Core.Lifecycle;
 /// <summary>The rules for the names and codes of rooms.</summary>
 /// <remarks>
 /// A room's name determines its kind: <c>p-…</c> is private (reachable only by its code), <c>m-…</c> is a match
-/// (which ends once it is empty), and any other room is public and stored. The server generates the names <c>r-CODE</c>.
+/// (which ends once it is empty), and any other room is public and stored. The server generates the names
+/// <c>r-CODE</c>.
 /// The room of a platform's instance is private too; see <see cref="Identity.InstanceRooms"/>.
 /// </remarks>
 internal static class RoomNames

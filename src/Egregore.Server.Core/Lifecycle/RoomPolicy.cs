@@ -43,10 +43,11 @@ internal static class RoomPolicy
 
     /// <summary>When a room with a problem is tried again: the longer it has had it, the later.</summary>
     public static long RetryOf(StoredRoom room, long nowMs) =>
-        nowMs + Math.Clamp(nowMs - room.ProblemSinceMs, MinuteMs, HourMs);
+        nowMs + Math.Clamp(nowMs - room.ProblemSinceMs, MinuteMs, DayMs);
 
     /// <summary>
-    /// A record at the start of a server, which may have a lower <c>RoomKeepDays</c>, or a release that mends a problem.
+    /// A record at the start of a server, which may have a lower <c>RoomKeepDays</c>, or a release that mends a
+    /// problem.
     /// </summary>
     public static StoredRoom AtStart(StoredRoom room, AuthorityOptions options) =>
         room switch

@@ -26,7 +26,9 @@ internal sealed partial class MainWorld(
     private volatile WorldSupervisor? _supervisor;
     private volatile string? _problem;
 
-    /// <summary>Why a single server's main world is closed; otherwise null. A cluster lists it with its rooms.</summary>
+    /// <summary>
+    /// Why a single server's main world is closed; otherwise null. A cluster lists it with its rooms.
+    /// </summary>
     public string? Problem => IsAlone ? _problem : null;
 
     /// <summary>The world; null: it is restarting, another node runs it, or none does yet. Do not store it.</summary>

@@ -163,7 +163,9 @@ public static class WorldBackup
         }
     }
 
-    /// <summary>A room whose record does not fit its journal could sleep through a timer. Without one, it wakes.</summary>
+    /// <summary>
+    /// A room whose record does not fit its journal could sleep through a timer. Without one, it wakes.
+    /// </summary>
     private static void ForgetWhenDue(string journal) =>
         File.Delete(Path.Combine(Path.GetDirectoryName(journal)!, RoomFolders.StateFile));
 

@@ -20,7 +20,9 @@ internal sealed class EndedRoomFolders(string dataFolder)
 
     private Queue<Ended> Oldest => field ??= new(List());
 
-    /// <summary>Takes a room's folder away in one step, since a journal without some of its files looks damaged.</summary>
+    /// <summary>
+    /// Takes a room's folder away in one step, since a journal without some of its files looks damaged.
+    /// </summary>
     /// <exception cref="IOException">It cannot be moved, or an older one not deleted.</exception>
     public void Add(string folder, long nowMs)
     {

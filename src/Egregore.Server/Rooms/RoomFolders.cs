@@ -13,7 +13,9 @@ namespace Egregore.Server.Rooms;
 internal sealed class RoomFolders(ServerOptions options, TimeProvider time, Succession? succession = null)
     : LocalRoomStore(options)
 {
-    /// <summary>Holds a <see cref="State"/>. If it is missing or torn, the room counts as one that was running.</summary>
+    /// <summary>
+    /// Holds a <see cref="State"/>. If it is missing or torn, the room counts as one that was running.
+    /// </summary>
     public const string StateFile = "room.json";
 
     /// <summary>Holds <see cref="StoredRoom.Address"/>, and is written once.</summary>

@@ -3,7 +3,9 @@ using System.Data.Common;
 
 namespace Egregore.Server.Sqlite;
 
-/// <summary>Commits the writes of a <see cref="SqlDatabase"/> in a cluster, which repeats them after a failover.</summary>
+/// <summary>
+/// Commits the writes of a <see cref="SqlDatabase"/> in a cluster, which repeats them after a failover.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface ISqlCommitter
 {

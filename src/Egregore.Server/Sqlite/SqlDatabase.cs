@@ -12,7 +12,9 @@ namespace Egregore.Server.Sqlite;
 /// </summary>
 public sealed class SqlDatabase : IDisposable
 {
-    /// <summary>A file with this ending says that a restore has rewound the game, but not the database beside it.</summary>
+    /// <summary>
+    /// A file with this ending says that a restore has rewound the game, but not the database beside it.
+    /// </summary>
     internal const string RewoundSuffix = ".rewound";
 
     private const int WritesWaitingMax = 4_096;

@@ -291,7 +291,9 @@ public static class WorldRecovery
             }
         }
 
-        /// <summary>Compares the end of what was read with everything else that shows how far the journal went.</summary>
+        /// <summary>
+        /// Compares the end of what was read with everything else that shows how far the journal went.
+        /// </summary>
         private void CheckEnd()
         {
             // The shared tables may be one group ahead of the one that was being written.

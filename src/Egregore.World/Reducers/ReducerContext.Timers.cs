@@ -42,7 +42,9 @@ public sealed partial class ReducerContext
     /// once after an outage that has covered it.
     /// </summary>
     /// <inheritdoc cref="Schedule" path="/*[not(self::summary or self::example)]"/>
-    /// <example><code>ctx.ScheduleAppointment(Calls.OpenMarket(), noonMs);</code></example>
+    /// <example><code>
+    /// ctx.ScheduleAppointment(Calls.Respawn(id), (ctx.WorldTimeMs / 86_400_000 + 1) * 86_400_000);
+    /// </code></example>
     public ScheduledId ScheduleAppointment(ReducerCall call, long atMs, CallHome? home = null) =>
         AddCall(ScheduledCalls.RowOf(call, atMs) with { IsAppointment = true }, home?.Player ?? call.Player);
 

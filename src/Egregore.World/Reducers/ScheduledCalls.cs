@@ -22,7 +22,9 @@ internal static class ScheduledCalls
     /// <summary>A time in the year 8307. No call is due at it, or later.</summary>
     public const long NeverMs = 200_000_000_000_000;
 
-    /// <summary>Added to the time of a call that is held for <c>OnRoomEnd</c>, or of an effect that has failed.</summary>
+    /// <summary>
+    /// Added to the time of a call that is held for <c>OnRoomEnd</c>, or of an effect that has failed.
+    /// </summary>
     public const long HeldMs = 1L << 62;
 
     public static ScheduledCall RowOf(ReducerCall call, long atMs) =>

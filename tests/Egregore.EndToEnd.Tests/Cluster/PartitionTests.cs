@@ -56,7 +56,6 @@ public sealed class PartitionTests(ITestOutputHelper output) : IDisposable
         await WaitForProgressAsync();
         await PlayUntilAsync(Task.Run(_postgres.SwitchToStandby));
         await ResumeAfterAsync("the promotion", Task.Run(_postgres.Promote));
-        output.WriteLine(_cluster.Nodes[0].Log);
         Assert.All(_cluster.Nodes, node => Assert.Contains("and nothing is lost", node.Log));
 
         // Sessions that begin now stay read-only, as those of a demoted writer do.

@@ -12,7 +12,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Egregore.Cluster.Tests;
 
-/// <summary>The stores of two nodes in one process, while a real database fails over to a standby that is behind.</summary>
+/// <summary>
+/// The stores of two nodes in one process, while a real database fails over to a standby that is behind.
+/// </summary>
 [Trait("Suite", "Full")]
 public sealed class RefillTests : IDisposable
 {

@@ -102,7 +102,7 @@ public sealed partial class GameRoomTests
     public async Task A_game_can_have_its_rooms_deleted_when_they_fall_asleep()
     {
         using var folder = new TestFolder();
-        await using var server = await TestServer.StartAsync(folder: folder.Path, game: new Shed(keepMinutes: 0));
+        await using var server = await TestServer.StartAsync(folder: folder.Path, game: new Shed());
         await PlayAsync(server, "kept", Address(1), "keep");
         await PlayAsync(server, "over", Address(1));
         await PassAsync(server, TimeSpan.Zero);
@@ -171,12 +171,9 @@ public sealed partial class GameRoomTests
         await SleepAsync(server, room);
     }
 
-    private sealed class Shed(int? keepMinutes) : Game
+    private sealed class Shed : Game
     {
-        public Shed()
-            : this(null) { }
-
-        public override int? RoomKeepMinutes => keepMinutes;
+        public override int? RoomKeepMinutes => Options.Room is "kept" or "over" ? 0 : null;
 
         protected override void Register(WorldBuilder world)
         {

@@ -171,19 +171,20 @@ public sealed partial class GameRoomTests
             await PassAsync(server, TimeSpan.FromDays(89));
             Assert.Equal(room, (await RequestRoomAsync(server, new RoomRequest(room))).Room);
             await using (await EnterAsync(server, "blue")) { }
-            await PassAsync(server, TimeSpan.FromDays(2));
+            await PassAndSleepAsync(server, TimeSpan.FromDays(2));
             Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(server, new RoomRequest(room)));
             Assert.Equal(["blue"], RoomFolders(folder));
             // A room that is awake when the server stops is woken at the next start, which counts as a use.
             await SleepAsync(server, "blue");
         }
 
-        // After a restart, the server reads the time of the last visit from the journal's files.
+        // After a restart, the server reads the time of the last visit from the room's record.
         await using (var server = await StartAsync(folder.Path))
         {
-            await PassAsync(server, TimeSpan.FromDays(89));
+            // Its clock begins again, 91 days before that visit.
+            await PassAsync(server, TimeSpan.FromDays(91 + 89));
             Assert.Equal(["blue"], RoomFolders(folder));
-            await PassAsync(server, TimeSpan.FromDays(2));
+            await PassAndSleepAsync(server, TimeSpan.FromDays(2));
             Assert.Empty(RoomFolders(folder));
         }
     }
@@ -308,7 +309,7 @@ public sealed partial class GameRoomTests
     {
         var rooms = server.Server.Services.GetRequiredService<GameRooms>();
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(20));
-        while (rooms.IsAwakeOrRequested(room))
+        while (rooms.IsAwakeOrRequested(room) || rooms.Held().Any(held => held.Room == room))
         {
             var sweep = rooms.NextSweepAsync();
             server.Time.Advance(TimeSpan.FromSeconds(60));

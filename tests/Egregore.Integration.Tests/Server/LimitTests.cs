@@ -159,7 +159,10 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
 
         // No room expires while a test counts them.
         public async Task InitializeAsync() =>
-            Server = await TestServer.StartAsync(o => o with { RoomSleepSeconds = 3_600, RoomsPerAddressMax = 250 }, game: new MarkGame());
+            Server = await TestServer.StartAsync(
+                o => o with { RoomSleepSeconds = 3_600, RoomsPerAddressMax = 250 },
+                game: new MarkGame()
+            );
 
         public async Task DisposeAsync() => await Server.DisposeAsync();
     }

@@ -87,10 +87,7 @@ public sealed partial class LargeJoinTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>
-    /// The heap and the thread have the virtual disk and network too. The bound on time leaves out the steps in which
-    /// the garbage collector has run, which took up to 26 ms on a busy machine.
-    /// </summary>
+    /// <summary>The heap holds the world, its virtual disk and its network too.</summary>
     [Fact]
     [Trait("Suite", "Soak")]
     public void Four_players_join_a_million_rows_in_little_memory_and_short_slices()
@@ -105,22 +102,21 @@ public sealed partial class LargeJoinTests(ITestOutputHelper output)
         var before = GC.GetTotalMemory(forceFullCollection: true);
         var players = Enumerable.Range(0, 4).Select(_ => new Reader(_world)).ToArray();
         var (startMs, cpuMs) = (_world.NowMs, ThreadMs());
-        var collections = GC.CollectionCount(0);
-        List<(double Ms, bool HasCollected)> steps = [];
+        List<double> steps = [];
 
         _world.AdvanceUntil(() =>
         {
-            steps.Add((ThreadMs() - cpuMs, GC.CollectionCount(0) > collections));
-            (cpuMs, collections) = (ThreadMs(), GC.CollectionCount(0));
+            steps.Add(ThreadMs() - cpuMs);
+            cpuMs += steps[^1];
             return players.All(player => player.HasLoaded);
         });
 
         var grownMiB = (GC.GetTotalMemory(forceFullCollection: true) - before) >> 20;
-        var longestMs = steps.Where(step => !step.HasCollected).Max(step => step.Ms);
+        var longest = steps.OrderDescending().Take(5).Select(ms => $"{ms:0.0}");
         output.WriteLine($"heap: {before >> 20} + {grownMiB} MiB; join: {_world.NowMs - startMs} ms");
-        output.WriteLine($"CPU of a step: {longestMs:0.0} ms, or {steps.Max().Ms:0.0} ms with a garbage collection");
+        output.WriteLine($"CPU: {steps.Sum():0} ms; longest steps: {string.Join(", ", longest)} ms");
         Assert.InRange(grownMiB, long.MinValue, 32);
-        Assert.InRange(longestMs, 0, 20);
+        Assert.InRange(steps.Max(), 0, 20);
     }
 
     /// <summary>The CPU time of this thread, on Linux.</summary>

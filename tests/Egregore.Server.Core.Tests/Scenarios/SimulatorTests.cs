@@ -5,10 +5,14 @@ public sealed class SimulatorTests
 {
     private const int GateSeeds = 24;
 
+    /// <summary>In none of the first seeds does an attacker's message reach a player through the relay.</summary>
+    private const ulong RelayingSeed = 51;
+
     [Fact]
     public void Every_property_holds_with_every_feature()
     {
         var campaign = Play(first: 1, GateSeeds);
+        Assert.Null(campaign.Play(RelayingSeed));
 
         string[] events =
         [
@@ -37,6 +41,10 @@ public sealed class SimulatorTests
     [InlineData(1_130)] // A recovered match held calls for seconds, and then answered them all at once.
     [InlineData(862_355_892)] // A sight whose centre was at a distant border showed stale copies of the rows beyond it.
     public void A_seed_that_has_failed_passes(ulong seed) => Play(seed, seeds: 1);
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public void A_bot_makes_no_call_in_an_ended_room_that_opens_again() => Play(first: 30, seeds: 1);
 
     [Fact]
     [Trait("Suite", "Soak")]

@@ -64,7 +64,10 @@ internal sealed class PromiseChecker
     {
         if (IsClosed && (reducer.EveryMs > 0 || reducer.Name == EngineNames.Tick))
             return (Property.Refusal, "a loop has run in a closed room");
-        var isOfGame = reducer.Name is not (['$', ..] or ['k', 'e', 'e', 'p', '_', ..] or Operator.RetryName);
+        // The engine and its modules store their state until the world stops.
+        var isOfGame =
+            reducer.Name
+            is not (['$', ..] or ['k', 'e', 'e', 'p', '_', ..] or "store_npc_states" or Operator.RetryName);
         return isOfGame && RoomEnds.PhaseOf(_rows) == RoomPhase.Ended
             ? (Property.Order, "a reducer has run after its room's end")
             : null;

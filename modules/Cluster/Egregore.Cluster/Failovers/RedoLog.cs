@@ -65,7 +65,9 @@ internal sealed class RedoLog(NpgsqlDataSource data) : ISqlCommitter
     /// <summary>The error of a connection or a write that has to wait. Callers retry it like any outage.</summary>
     public static NpgsqlException Unavailable(string why) => new(why, new IOException(why));
 
-    /// <summary>Runs statements as one transaction, in one round trip. Returns the first column of the first one.</summary>
+    /// <summary>
+    /// Runs statements as one transaction, in one round trip. Returns the first column of the first one.
+    /// </summary>
     /// <exception cref="NpgsqlException">It may not have been stored.</exception>
     public List<T> Write<T>(params SqlStatement[] statements)
     {

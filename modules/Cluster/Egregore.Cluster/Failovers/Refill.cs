@@ -33,7 +33,9 @@ internal sealed class Refill(NpgsqlConnection connection, DateTime server)
             new { redo.Writer, server }
         );
 
-    /// <summary>Uploads what the server lacks of a node's transactions, unless the node no longer holds all that.</summary>
+    /// <summary>
+    /// Uploads what the server lacks of a node's transactions, unless the node no longer holds all that.
+    /// </summary>
     public void Upload(RedoLog redo, string url)
     {
         var (missing, isAll) = FindMissing(redo);
@@ -49,7 +51,9 @@ internal sealed class Refill(NpgsqlConnection connection, DateTime server)
         copy.Complete();
     }
 
-    /// <summary>Replays the uploads, closes the worlds of the nodes that are missing, and lets the nodes write.</summary>
+    /// <summary>
+    /// Replays the uploads, closes the worlds of the nodes that are missing, and lets the nodes write.
+    /// </summary>
     public void Finish()
     {
         // Without any sign of a gap, this was a restart, or the standby was up to date.

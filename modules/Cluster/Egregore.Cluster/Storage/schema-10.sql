@@ -27,5 +27,6 @@ CREATE TABLE redo_receipt (
 CREATE TABLE redo_change (
   writer uuid NOT NULL, number bigint NOT NULL, at timestamptz NOT NULL, kind smallint NOT NULL, json bytea NOT NULL);
 -- How many transactions each module has written, and whether it has yet to learn of a loss.
-CREATE TABLE redo_module (write_lock bigint PRIMARY KEY, writes bigint NOT NULL, is_behind boolean NOT NULL DEFAULT false);
+CREATE TABLE redo_module (
+  write_lock bigint PRIMARY KEY, writes bigint NOT NULL, is_behind boolean NOT NULL DEFAULT false);
 ALTER TABLE world ADD is_behind boolean NOT NULL DEFAULT false;

@@ -49,7 +49,9 @@ public readonly record struct KeyRange(byte[] From, byte[] To, int CountMax = in
 /// <param name="Bytes">Its changes. A reply leaves them out of the record that its request has committed.</param>
 public readonly record struct LogRecord(long Position, long End, byte[] Bytes)
 {
-    /// <summary>What it stores, and the worlds that wrote it. Null for a migration, which logs only its schema.</summary>
+    /// <summary>
+    /// What it stores, and the worlds that wrote it. Null for a migration, which logs only its schema.
+    /// </summary>
     /// <exception cref="JournalStoreException">It is damaged.</exception>
     public (IReadOnlyList<SharedEntry> Entries, IReadOnlyList<string> Worlds)? Read()
     {

@@ -94,7 +94,9 @@ public sealed class Postgres : IDisposable
         File.Create(Path.Combine(Standby, "standby.signal")).Dispose();
     }
 
-    /// <summary>Kills the server, and starts the standby at its address. That is read-only until it is promoted.</summary>
+    /// <summary>
+    /// Kills the server, and starts the standby at its address. That is read-only until it is promoted.
+    /// </summary>
     public void SwitchToStandby()
     {
         Kill();
