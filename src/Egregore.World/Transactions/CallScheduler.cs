@@ -121,11 +121,7 @@ public sealed class CallScheduler : ITransactionRunner
 
     void ITransactionRunner.RunHook(ReducerCall call, PeerId player) => RunHook(call, player, _transactor.HostTimeMs);
 
-    void ITransactionRunner.RunBotCall(ReducerCall call, PeerId seat)
-    {
-        if (!IsPlayOver)
-            _transactor.Calls.RunAsBot(call, seat);
-    }
+    void ITransactionRunner.RunBotCall(ReducerCall call, PeerId seat) => _transactor.Calls.RunAsBot(call, seat);
 
     void ITransactionRunner.CommitSteps(List<RowChange> changes)
     {

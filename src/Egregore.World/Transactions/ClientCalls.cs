@@ -101,6 +101,8 @@ public sealed class ClientCalls
     /// <summary>Runs a call of the <c>[Bot]</c> method. One that exceeds its budget pauses all bots' calls.</summary>
     internal CallOutcome RunAsBot(ReducerCall call, PeerId seat)
     {
+        if (_transactor.Scheduler.IsPlayOver)
+            return new(RefusalCode.RoomClosed, "the room is closed", 0);
         var nowMs = _transactor.HostTimeMs;
         if (_botThrottle.IsClosed(nowMs))
             return new(RefusalCode.RateLimited, TooManySteps, 0);

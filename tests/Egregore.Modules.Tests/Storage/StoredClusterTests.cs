@@ -21,7 +21,8 @@ namespace Egregore.Storage.Tests;
 
 /// <summary>
 /// <c>cluster-0.1.0.zip</c> has the <c>pg_dump</c> of a cluster of <see cref="Homestead"/>, the key of its player Ada,
-/// and a room that the operator has saved as a file.
+/// and a room that the operator has saved as a file. <c>cluster-10.zip</c> has that database after a node of version 10 has
+/// run on it.
 /// </summary>
 [Trait("Suite", "Full")]
 public sealed class StoredClusterTests : IDisposable
@@ -40,10 +41,13 @@ public sealed class StoredClusterTests : IDisposable
         _stored.Dispose();
     }
 
-    [Fact]
-    public async Task A_database_of_the_first_release_opens_whole()
+    [Theory]
+    [InlineData("cluster-0.1.0.zip")]
+    [InlineData("cluster-10.zip")]
+    public async Task A_stored_database_opens_whole(string zip)
     {
-        await RunAsync(await File.ReadAllTextAsync($"{_stored.Folder}/database.sql"));
+        using var dump = new Fixture(zip);
+        await RunAsync(await File.ReadAllTextAsync($"{dump.Folder}/database.sql"));
         await using var node = await StartAsync();
 
         await AssertWorldsAsync(node);
@@ -112,6 +116,8 @@ public sealed class StoredClusterTests : IDisposable
     {
         string[] settings =
         [
+            // The stored rooms must not expire as the fixtures grow old.
+            "RoomKeepDays=36500",
             "Payments:Provider=Manual",
             "Payments:Instructions=By bank.",
             $"Url=http://127.0.0.1:{Postgres.FreePort()}",
