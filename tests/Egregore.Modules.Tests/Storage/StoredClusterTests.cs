@@ -21,8 +21,8 @@ namespace Egregore.Storage.Tests;
 
 /// <summary>
 /// <c>cluster-0.1.0.zip</c> has the <c>pg_dump</c> of a cluster of <see cref="Homestead"/>, the key of its player Ada,
-/// and a room that the operator has saved as a file. <c>cluster-10.zip</c> has that database after a node of version 10 has
-/// run on it.
+/// and a room that the operator has saved as a file. <c>cluster-10.zip</c> has that database after a node of version 10
+/// has run on it.
 /// </summary>
 [Trait("Suite", "Full")]
 public sealed class StoredClusterTests : IDisposable
