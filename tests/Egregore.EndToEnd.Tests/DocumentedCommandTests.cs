@@ -73,6 +73,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
 
         // These need resources that the test lacks, so they only have to parse.
         ["bench preferences"] = new(OnlyParses: true), // MovieLens' data.
+        ["accept-loss"] = new(OnlyParses: true), // A damaged journal; see ClosedWorldTests.
         ["call"] = new(Bare: "grant", OnlyParses: true), // Reducers of the guides' games.
         ["deploy"] = new(Bare: "root@203.0.113.7", OnlyParses: true), // A machine, which OnlineTests has.
         ["dev"] = new(OnlyParses: true), // A project; see EditLoopTests.
