@@ -188,13 +188,14 @@ internal sealed partial class Room(
         {
             if (_supervisor is not { } supervisor || _journal is not { } journal)
                 return;
+            var isSleeping = _isStopping;
             _isStopping = true;
             _journal = null;
             try
             {
                 supervisor.Dispose();
                 journal.Dispose();
-                OnStopped(supervisor.Latest, journal, time.NowMs());
+                OnStopped(supervisor.Latest, journal, isSleeping, time.NowMs());
             }
             finally
             {
@@ -264,7 +265,7 @@ internal sealed partial class Room(
             ? null
             : RoomPolicy.ExpiryOf(_record, world.Settings.RoomKeepMinutes, world.Status.IsPersistent, options);
 
-    private void OnStopped(WorldAuthority world, IJournalStore journal, long nowMs)
+    private void OnStopped(WorldAuthority world, IJournalStore journal, bool isSleeping, long nowMs)
     {
         // What a world has published before a fault may not be durable. Its record still says that it runs.
         if (world.HasFaulted)
@@ -278,6 +279,9 @@ internal sealed partial class Room(
             return;
         }
 
+        // A room that somebody has asked for moves to another node, since its first player may be on the way.
+        if (IsVoid(world) && !isSleeping && !host.IsAlone && _record.Address.Length > 0)
+            return;
         Observe(world, nowMs);
         if (IsVoid(world) || world.Parts.Ending is { IsOver: true })
         {

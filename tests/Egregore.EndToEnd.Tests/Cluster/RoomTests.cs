@@ -48,7 +48,7 @@ public sealed class RoomTests(Postgres postgres) : IClassFixture<Postgres>
         await UntilAsync(async () => await ReadAsync("alarm", room) is 0L);
         var (lost, other) = (string?)await ReadAsync("node", room) == first.Url ? (first, second) : (second, first);
         lost.Kill();
-        await UntilAsync(async () => await ReadAsync("has_calls OR alarm = 0", room) is false);
+        await UntilAsync(async () => await ReadAsync("has_calls OR idle_since = 0", room) is false);
 
         var bob = await JoinAsync(other, new() { Room = room });
         var notes = bob.Table<Parlour.Note, int>()

@@ -28,10 +28,12 @@ internal sealed class PgRoomStore(
         """;
 
     // Postponing its alarm claims a room. Each node takes those that ran on it last, and those of nodes that are gone.
+    // A node that warms up is not a member yet, but its room is not abandoned.
     private const string Claim = """
         WITH unused AS (DELETE FROM world WHERE epoch = 0 AND alarm <= @dueMs)
         UPDATE world SET alarm = @retryMs WHERE name IN (
           SELECT name FROM world WHERE epoch > 0 AND alarm <= @dueMs AND node <> ALL(@others) AND name <> ALL(@running)
+            AND NOT (name LIKE 'm-%-warm-up' AND taken > now() - interval '1 min')
           ORDER BY alarm LIMIT @countMax FOR UPDATE SKIP LOCKED)
         RETURNING name
         """;
