@@ -1,10 +1,11 @@
 import { Backoff } from './backoff';
 import { CopySender } from './copy';
 import { FrameType } from './friends_generated';
-import { descends, EPOCHS_MAX, isHosting, SILENCE_MS, type Peer, type Peers } from './peers';
+import { descends, EPOCHS_MAX, SILENCE_MS, type Peer, type Peers } from './peers';
 import type { Commit, Files, Pipe, Server, ServerSetup } from './types';
+import { countBackers, Witnesses } from './witnesses';
 
-/** Guests who still follow the host this long after it has lost its successor have not gone with that one. */
+/** How long a host waits for guests to follow it, or to back it. */
 const SETTLE_MS = SILENCE_MS + 1_000;
 
 /** A host stores this file while it has no successor. It is not part of the room. */
@@ -29,6 +30,12 @@ export interface Inheritance {
   clockOffsetMs: number;
 }
 
+/** The time in which another device may be going on with the room, so that the host must not begin an epoch. */
+interface Contest {
+  sinceMs: number;
+  isWon(): boolean;
+}
+
 /**
  * One device's time as the host. It connects guests to the server, and decides when a commit is safe: when the
  * successor has it, or, in an epoch without one, when this device has stored it. Each such change begins an epoch.
@@ -44,19 +51,13 @@ export class Hosting implements Inheritance {
   players: string[] = [];
   /** The players when it last lost a successor, or its host. Its server goes on dropping them while it is cut off. */
   playersAtLoss: string[];
-  /** The epochs when this device could last get an answer, as the host or as a guest. */
-  #answeredEpochs: number[];
   readonly #device: RoomDevice;
   readonly #peers: Peers;
   readonly #guests = new Map<string, { number: number; pipe: Pipe }>();
   readonly #backoff = new Backoff();
   #copy: CopySender | null = null;
-  /** The last successor, if the game has removed it. It still has a copy, until it says otherwise. */
-  #removed: string | null = null;
-  /** If the successor has taken over, the guests need time to choose between the two. */
-  #appointFromMs = 0;
-  /** From when it may go on without a successor, if it still has guests. */
-  #soloFromMs: number;
+  #witnesses: Witnesses | null = null;
+  #contest: Contest | null = null;
   /** Until then, the former host's guests are expected. */
   readonly #settledMs: number;
   #lastCommit = 0;
@@ -67,15 +68,17 @@ export class Hosting implements Inheritance {
     device: RoomDevice,
     peers: Peers,
     from: Inheritance,
-    asGuest: Pick<Peer, 'epochs' | 'players'>,
+    asGuest: { players: string[]; isElected: boolean },
     onFailed: (error: Error) => void,
   ) {
     [this.#device, this.#peers] = [device, peers];
     [this.files, this.epochs, this.clockOffsetMs] = [new Map(from.files), from.epochs, from.clockOffsetMs];
     this.files.delete(SOLO_FILE);
-    this.#settledMs = this.#soloFromMs = peers.nowMs + SETTLE_MS;
-    this.#beginEpoch(device.random());
-    [this.#answeredEpochs, this.playersAtLoss] = [asGuest.epochs, asGuest.players];
+    this.#settledMs = peers.nowMs + SETTLE_MS;
+    this.playersAtLoss = asGuest.players;
+    // A voter may have changed its mind.
+    if (asGuest.isElected) this.#contest = { sinceMs: peers.nowMs, isWon: () => this.#settled().length > 0 };
+    else this.#beginEpoch(device.random());
     const image = this.#image();
     device.store(image, () => {});
     this.server = device.startServer({
@@ -92,37 +95,42 @@ export class Hosting implements Inheritance {
     return this.#copy && this.#copy.stored !== null ? this.#copy.peer : null;
   }
 
-  get guests(): number {
-    return this.#followers().length;
+  get witnesses(): string[] {
+    return this.#witnesses?.current ?? [];
   }
 
-  /** Whether nobody follows it any more, so that another device may be hosting the room. */
+  /** Whether it asks the guests to back it. */
+  get isContested(): boolean {
+    return !!this.#contest;
+  }
+
+  /** Whether too few follow it, so that another device may be hosting the room. */
   get isDeserted(): boolean {
-    if (this.isSolo || this.#copy || this.#peers.nowMs < this.#settledMs) return false;
-    return !this.#followers().some(({ hearsHost }) => hearsHost);
-  }
-
-  /**
-   * Whether this peer's room may replace this one, once that is deserted. A takeover that has answered no call also
-   * yields to a room that went on without it. Two rooms never yield to each other.
-   */
-  yieldsTo({ epochs, successor }: Peer): boolean {
-    const hasGoneOn = !!successor && descends(epochs, this.#answeredEpochs) && !descends(this.epochs, epochs);
-    return hasGoneOn || descends(epochs, this.epochs);
-  }
-
-  /** Replaces a successor that is gone or slow. */
-  update(): void {
     const { nowMs } = this.#peers;
-    const hasResigned = this.#checkSuccessor() || this.#peers.findLive(this.#removed)?.canHost === false;
-    if (this.#copy || nowMs < this.#appointFromMs) return;
-    const settled = this.#followers().filter(({ isSettled }) => isSettled);
-    const next = settled.find(
+    if (!this.#contest || nowMs < this.#settledMs) return false;
+    return nowMs >= this.#contest.sinceMs + SETTLE_MS || !this.#followers().some(({ hearsHost }) => hearsHost);
+  }
+
+  /** Whether this peer's room may replace this one, once that is deserted. Two rooms never yield to each other. */
+  yieldsTo({ epochs }: Peer): boolean {
+    return descends(epochs, this.epochs) && epochs[0] !== this.epochs[0];
+  }
+
+  /** Gives up a successor that is gone or slow, and ends its epoch once it can no longer take over. */
+  update(): void {
+    if (this.#copy) this.#checkSuccessor(this.#copy);
+    if (this.#contest?.isWon()) this.#beginEpoch(this.#device.random());
+  }
+
+  /** Without a successor, it appoints one, or goes on without. */
+  fillVacancy(): void {
+    const { nowMs } = this.#peers;
+    if (this.#copy || this.#contest) return;
+    const next = this.#settled().find(
       ({ id, canHost }) => canHost && this.players.includes(id) && !this.#backoff.holds(id, nowMs),
     );
-    const hasWaited = nowMs >= this.#soloFromMs && !this.#peers.isCatchingUp;
     if (next) this.#appoint(next.id);
-    else if (hasResigned || (settled.length > 0 && hasWaited)) this.goSolo();
+    else if (nowMs >= this.#settledMs || this.#acknowledged > 0) this.goSolo();
   }
 
   goSolo(): void {
@@ -156,35 +164,53 @@ export class Hosting implements Inheritance {
     return this.#peers.live.filter(({ host, version }) => version && host === this.#device.self);
   }
 
-  /** Returns whether the successor has just given up its copy, so that it will not take over. */
-  #checkSuccessor(): boolean {
-    const copy = this.#copy;
-    if (!copy) return false;
+  #settled(): Peer[] {
+    return this.#followers().filter(({ isSettled }) => isSettled);
+  }
+
+  #witnessesOf(successor: string): string[] {
+    const followers = this.#followers().map(({ id }) => id);
+    return followers.filter((id) => id !== successor && this.players.includes(id));
+  }
+
+  #checkSuccessor(copy: CopySender): void {
     copy.update();
-    const follower = this.#followers().find(({ id }) => id === copy.peer);
-    if (follower?.canHost && (this.successor || follower.isSettled) && !copy.isStalled) return false;
+    const follower = this.#followers().find(({ id, backs }) => id === copy.peer && backs !== id);
+    if (follower?.canHost && (this.successor || follower.isSettled) && !copy.isStalled) {
+      this.#witnesses?.update(this.#witnessesOf(copy.peer), follower);
+      return;
+    }
     const hasResigned = !!this.successor && this.#peers.findLive(copy.peer)?.canHost === false;
     // Every other end of an appointment keeps the room waiting.
     if (!hasResigned || copy.isBehind) this.#backoff.add(copy.peer, this.#peers.nowMs);
-    this.#dismiss(copy);
-    return hasResigned;
+    this.#dismiss();
   }
 
-  #dismiss(copy: CopySender): void {
+  /** A guest takes over only in the epoch of its copy. If that has not begun, the host needs nobody's word. */
+  #dismiss(): void {
+    const { successor } = this;
     this.#copy = null;
-    this.#soloFromMs = this.#peers.nowMs + SETTLE_MS;
     this.playersAtLoss = this.players;
-    const peer = this.#peers.findLive(copy.peer);
-    if (peer && isHosting(peer)) this.#appointFromMs = this.#soloFromMs;
+    if (successor) this.#contest = { sinceMs: this.#peers.nowMs, isWon: () => this.#mayGoOnWithout(successor) };
+  }
+
+  #mayGoOnWithout(successor: string): boolean {
+    const { self } = this.#device;
+    const status = this.#peers.all.find(({ id }) => id === successor);
+    const hasResigned = status?.canHost === false && descends(this.epochs, status.epochs);
+    const isConceded = countBackers(this.#peers, [successor], self, this.epochs[0]!) > 0;
+    // A vote moves only the voters, and they need a moment.
+    const hasWaited = this.#peers.nowMs >= this.#contest!.sinceMs + SETTLE_MS;
+    if (status?.against === self && status.host !== self) return hasWaited && this.#settled().length > 0;
+    return hasResigned || isConceded || this.#witnesses!.favour(self, this.#peers);
   }
 
   /** The next commit must not reach a successor whom the game has removed. */
   #onPlayers(players: string[]): void {
     this.players = players;
     if (!this.#copy || players.includes(this.#copy.peer)) return;
-    this.#removed = this.successor;
     this.#backoff.add(this.#copy.peer, this.#peers.nowMs);
-    this.#dismiss(this.#copy);
+    this.#dismiss();
   }
 
   #setSolo(isSolo: boolean): void {
@@ -195,7 +221,6 @@ export class Hosting implements Inheritance {
 
   #appoint(peer: string): void {
     this.#setSolo(false);
-    this.#removed = null;
     this.#copy = new CopySender(this.#peers, peer, this.#device.random());
     this.#copy.add(this.#image());
   }
@@ -203,12 +228,17 @@ export class Hosting implements Inheritance {
   #onAck(peer: string, epoch: number): void {
     if (this.#copy?.peer !== peer || this.#copy.epoch !== epoch) return;
     this.#copy.onAck();
-    if (this.successor && this.epochs[0] !== epoch) this.#beginEpoch(epoch);
+    if (this.successor && this.epochs[0] !== epoch) {
+      this.#beginEpoch(epoch);
+      this.#witnesses = new Witnesses(epoch, this.#witnessesOf(peer));
+    }
     this.#acknowledge();
   }
 
   #beginEpoch(epoch: number): void {
-    this.epochs = this.#answeredEpochs = [epoch, ...this.epochs].slice(0, EPOCHS_MAX);
+    this.epochs = [epoch, ...this.epochs].slice(0, EPOCHS_MAX);
+    this.#witnesses = null;
+    this.#contest = null;
   }
 
   #image(): Commit {

@@ -2,11 +2,12 @@ import { viewOf } from '@web/src/interop/bytes';
 import { Copy } from './copy';
 import { FrameType } from './friends_generated';
 import { Hosting, SOLO_FILE, type Inheritance, type RoomDevice } from './hosting';
-import { descends, HEAD_BYTES, isHosting, Peers, SILENCE_MS, type Peer } from './peers';
+import { descends, HEAD_BYTES, isHosting, Peers, type Peer } from './peers';
 import type { Files, HostState, Meeting, MeetingListener, Pipe, PipeListener } from './types';
+import { countBackers } from './witnesses';
 
 // These count from the moment at which a guest has lost the host.
-/** The successor stops waiting for all guests to lose the host too, and settles for a majority. */
+/** The successor stops waiting for all witnesses to lose the host too, and settles for half of them. */
 const MAJORITY_MS = 4_000;
 /** A guest stops waiting for the successor that it knows of, and follows the host that most others follow. */
 const ANY_HOST_MS = 6_000;
@@ -15,8 +16,8 @@ const ALONE_MS = 7_000;
 const LOST_MS = 60_000;
 
 /**
- * The successor may take over on a guest's word that the host is lost. So for this long after it hears the host again,
- * that guest still follows the successor, and does not become a successor itself.
+ * The successor may claim the room on a guest's word that the host is lost. So for this long after it hears the host
+ * again, that guest still backs and follows the successor, and does not become a successor itself.
  */
 const DOUBT_MS = 2_000;
 /** The links of a device that has slept may need this long to open again. */
@@ -51,6 +52,9 @@ export class FriendsRoom implements MeetingListener {
   #epochs: number[] = [];
   /** The players whom the game has admitted, as the host has last said. */
   #players: Peer['players'] = [];
+  #witnesses: Peer['witnesses'] = [];
+  /** Who may leave the current epoch without the other: its host or its heir. */
+  #backs: string | null = null;
   #copy: Copy | null = null;
   /** The room as this device last hosted it. If it had a successor, only its player can decide to go on. */
   #kept: Inheritance | null = null;
@@ -127,7 +131,7 @@ export class FriendsRoom implements MeetingListener {
   leave(): void {
     this.#endHosting();
     this.#hasLeft = true;
-    this.#peers.announce({});
+    this.#peers.announce({ epochs: this.#epochs });
   }
 
   linked(peer: string): void {
@@ -211,9 +215,10 @@ export class FriendsRoom implements MeetingListener {
   }
 
   #updateAsHost(hosting: Hosting): void {
-    // A guest must learn that it is a player before it is appointed.
-    this.#announce();
     hosting.update();
+    // A guest must learn of the epoch, and that it is a player, before it is appointed.
+    this.#announce();
+    hosting.fillVacancy();
     const players = this.#peers.live.filter(({ id }) => hosting.playersAtLoss.includes(id));
     const heir = hosting.isDeserted && this.#mostFollowed(players, (peer) => hosting.yieldsTo(peer));
     if (heir) this.#follow(heir);
@@ -227,13 +232,24 @@ export class FriendsRoom implements MeetingListener {
     else this.#unheardMs = nowMs;
     if (this.#isInDoubt && this.#copy?.state === 'loading') this.#copy = null;
     const { isCarried } = this.#tally();
-    if (!isCarried) this.#undecidedMs = nowMs;
+    if (!isCarried) {
+      this.#undecidedMs = nowMs;
+      this.#takeSides(host);
+    }
 
     const next = this.#nextHost(isCarried);
     if (next) this.#follow(next);
     else if (isCarried) this.#takeOverIfElected();
     else if (this.#kept?.files.has(SOLO_FILE) && nowMs > ALONE_MS) this.#beginHosting(this.#kept).goSolo();
-    else if (!this.#hearsHost) this.#takeOverIfAgreed();
+    else this.#takeOverIfAgreed();
+  }
+
+  /** Backs the first of the host and its heir that asks. Only the heir can take back its own claim. */
+  #takeSides(host: Peer | undefined): void {
+    const asks = (peer?: Peer) => !!peer && peer.backs === peer.id && peer.epochs[0] === this.#epochs[0];
+    if (this.#backs && this.#backs !== this.#setup.self) return;
+    if (asks(host)) this.#backs = this.#host;
+    else if (this.#isInDoubt && asks(this.#peers.findLive(this.#heir))) this.#backs = this.#heir;
   }
 
   #nextHost(isVoteCarried: boolean): Peer | undefined {
@@ -246,7 +262,7 @@ export class FriendsRoom implements MeetingListener {
     // The host names its heir in advance, or later by following it.
     const heirs = [this.#heir, this.#peers.findLive(this.#host)?.host].filter((id) => id !== this.#host);
     const heir = trusted.find((peer) => heirs.includes(peer.id) && isHosting(peer) && continuesRoom(peer));
-    if (heir && this.#isInDoubt) return heir;
+    if (heir && (this.#isInDoubt || this.#backs === heir.id)) return heir;
     return this.#peers.nowMs - this.#heardMs > ANY_HOST_MS ? this.#mostFollowed(trusted, continuesRoom) : undefined;
   }
 
@@ -258,33 +274,41 @@ export class FriendsRoom implements MeetingListener {
     return this.#peers.live.find((peer) => isHosting(peer) && counts(peer) && support(peer) === most);
   }
 
-  /** A successor that has lost the host asks the other guests, since its own network may be what has failed. */
+  /** A successor that has lost the host asks the witnesses, since its own network may be what has failed. */
   #takeOverIfAgreed(): void {
-    const [copy, { nowMs, wokeMs }] = [this.#currentCopy, this.#peers];
-    if (!copy || this.#peers.isCatchingUp) return;
-    const guests = this.#peers.all.filter(
-      ({ id, host, heardMs }) => host === this.#host && id !== host && heardMs > this.#heardMs - 2 * SILENCE_MS,
-    );
-    const agreeing = guests.filter(
-      ({ id, hearsHost, epochs }) => this.#peers.findLive(id) && !hearsHost && descends(copy.epochs, epochs),
-    ).length;
-    const isMajority = 2 * (agreeing + 1) > guests.length + 1 && nowMs - this.#heardMs > MAJORITY_MS;
-    const isLone = this.#peers.all.some(({ id, guests }) => id === this.#host && guests <= 1);
-    if (guests.length > 0) {
-      if (agreeing === guests.length || isMajority) this.#beginHosting(copy);
-    } else if (isLone && (this.#heardMs - wokeMs > WAKING_MS || this.#peers.findLive(this.#host))) {
-      // A lone guest needs no witness, because the host acknowledges nothing without it.
-      this.#beginHosting(copy).goSolo();
-    }
+    const copy = this.#currentCopy;
+    if (!copy) return;
+    const { self } = this.#setup;
+    const epoch = copy.epochs[0]!;
+    const host = this.#peers.all.find(({ id }) => id === this.#host);
+    const isHandedOver = !!host && !isHosting(host) && host.epochs[0] === epoch;
+    if (epoch === this.#epochs[0] && this.#isHostLost) this.#backs ??= self;
+    const backers = countBackers(this.#peers, this.#witnesses, self, epoch);
+    if (!isHandedOver && (this.#backs !== self || 2 * backers < this.#witnesses.length)) return;
+    // Otherwise the host would take this for the result of a vote.
+    this.#against = null;
+    const expectsGuests = this.#witnesses.length > 0;
+    const hosting = this.#beginHosting(copy);
+    if (!expectsGuests) hosting.goSolo();
+  }
+
+  /** Whether a claim is likely to succeed. One that fails costs the room its successor for a while. */
+  get #isHostLost(): boolean {
+    const { nowMs, wokeMs, isCatchingUp } = this.#peers;
+    const witnesses = this.#witnesses;
+    if (this.#hearsHost || isCatchingUp) return false;
+    if (witnesses.length === 0) return this.#heardMs - wokeMs > WAKING_MS || !!this.#peers.findLive(this.#host);
+    const agreeing = witnesses.filter((id) => this.#peers.findLive(id)?.hearsHost === false).length;
+    return agreeing === witnesses.length || (2 * agreeing >= witnesses.length && nowMs - this.#heardMs > MAJORITY_MS);
   }
 
   /** The voter with a copy takes over. A hostile host may have given one to several, or to none. */
   #takeOverIfElected(): void {
     const [copy, { self }] = [this.#currentCopy, this.#setup];
     const rivals = this.#trusted.filter(({ id, against, canHost }) => against === this.#host && canHost && id < self);
-    if (copy && !rivals.some(({ hasCopy }) => hasCopy)) this.#beginHosting(copy);
+    if (copy && !rivals.some(({ hasCopy }) => hasCopy)) this.#beginHosting(copy, { isElected: true });
     else if (this.#canHost && rivals.length === 0 && this.#peers.nowMs - this.#undecidedMs > VOTE_MS_MAX)
-      this.#beginHosting(unrelated());
+      this.#beginHosting(unrelated(), { isElected: true });
   }
 
   /** Keys are free, so one guest can pose as a majority. A vote therefore moves only the voters. */
@@ -305,15 +329,19 @@ export class FriendsRoom implements MeetingListener {
     this.#learn(host);
   }
 
-  #learn({ successor, epochs, players }: Peer | Hosting): void {
+  #learn({ successor, epochs, players, witnesses }: Peer | Hosting): void {
     this.#players = players;
-    if (epochs[0] !== this.#epochs[0]) this.#heir = successor;
+    this.#witnesses = witnesses;
+    if (epochs[0] !== this.#epochs[0]) {
+      this.#heir = successor;
+      this.#backs = null;
+    }
     [this.#successor, this.#epochs, this.#heardMs] = [successor, epochs, this.#peers.nowMs];
   }
 
-  #beginHosting(from: Inheritance): Hosting {
+  #beginHosting(from: Inheritance, { isElected = false } = {}): Hosting {
     this.#changeHost(this.#setup.self);
-    const asGuest = { epochs: this.#epochs, players: this.#players };
+    const asGuest = { players: this.#players, isElected };
     return (this.#hosting = new Hosting(this.#setup, this.#peers, from, asGuest, (error) => {
       this.#endHosting();
       [this.#hasFailed, this.#kept] = [true, null];
@@ -353,8 +381,9 @@ export class FriendsRoom implements MeetingListener {
     this.#peers.announce({
       host,
       successor,
-      guests: this.#hosting?.guests,
-      epochs: this.#currentCopy?.epochs ?? this.#epochs,
+      witnesses: this.#hosting || this.#currentCopy ? this.#witnesses : [],
+      backs: this.#hosting?.isContested ? host : this.#backs,
+      epochs: this.#epochs,
       hearsHost: this.#hearsHost,
       isSettled: !this.#isInDoubt && !isCarried,
       canHost: this.#canHost,

@@ -142,12 +142,11 @@ describe.each([1, 2, 3])('a room among friends, with seed %i', (seed) => {
     expect(hostsOf(...network.devices)).toEqual([successor.id]);
   });
 
-  it('takes a successor back whose takeover nobody has heard of', async () => {
+  it("keeps the host if nobody has heard its successor's claim", async () => {
     const [network, host, successor] = await open(3);
     network.isCut = (from) => from === successor;
     host.freeze(3_000);
-    await network.runUntil(() => successor.state.host === successor.id);
-    await network.run(10_000);
+    await network.run(13_000);
     network.split();
     await network.run(10_000);
 
@@ -165,6 +164,18 @@ describe.each([1, 2, 3])('a room among friends, with seed %i', (seed) => {
     network.split();
     await network.run(10_000);
     expect(hostsOf(host, successor, guest)).toEqual([host.id, successor.id]);
+  });
+
+  it("lets only the successor's half go on, and joins the halves again", async () => {
+    const [network, host, successor, near, far] = await open(4);
+    network.split(host, near);
+    expect(await write(near, 'unsure', 10_000)).toBe(false);
+    expect(await write(far, 'goal')).toBe(true);
+    expect(host.state.phase).toBe('alone');
+
+    network.split();
+    await network.runUntil(() => isSettled(network.devices));
+    expect([hostsOf(...network.devices), notesOn(successor)]).toEqual([[successor.id], ['score', 'goal']]);
   });
 
   it('goes on without asking when the last guest says goodbye', async () => {
@@ -361,7 +372,7 @@ describe.each([1, 2, 3])('a room among friends, with seed %i', (seed) => {
     await network.run(200);
     claim(cheat);
     await network.run(15_000);
-    expect(host.state).toMatchObject({ phase: 'alone', host: host.id });
+    expect(host.state.host).toBe(host.id);
   });
 
   it('ends the room rather than follow a banned guest after the host', async () => {
@@ -414,24 +425,34 @@ describe.each([1, 2, 3])('a room among friends, with seed %i', (seed) => {
   });
 });
 
-// A successor that takes over alone, and then freezes for long, still splits the room: about one run in 1,500.
-it('stays one room on overloaded devices, which freeze for seconds at a time', async () => {
-  for (let seed = 1; seed <= 100; seed++) {
-    const network = new Network(seed, startNotebook);
-    const devices = [network.add(), network.add(), network.add()];
-    await network.runUntil(() => isSettled(devices));
-    for (const device of devices) {
-      for (let atMs = network.between(0, 5_000); atMs < 25_000;) {
-        const lengthMs = network.between(100, 6_000);
-        network.after(atMs, () => device.freeze(lengthMs));
-        atMs += lengthMs + network.between(50, 3_000);
+it.each([2, 3, 4, 5])(
+  'stays one room, with every answered call, on %i devices that freeze and go offline',
+  async (count) => {
+    for (let seed = 1; seed <= 20; seed++) {
+      const network = new Network(seed, startNotebook);
+      const devices = Array.from({ length: count }, () => network.add());
+      await network.runUntil(() => isSettled(devices));
+      const offline = new Set<Device>();
+      const answered: string[] = [];
+      network.isCut = (from, to) => offline.has(from) || offline.has(to);
+      for (const device of devices) {
+        for (let atMs = network.between(0, 5_000); atMs < 25_000;) {
+          const lengthMs = network.between(100, 6_000);
+          const fail = network.random() < 0.5 ? () => device.freeze(lengthMs) : () => offline.add(device);
+          network.after(atMs, fail);
+          network.after(atMs + lengthMs, () => offline.delete(device));
+          atMs += lengthMs + network.between(50, 3_000);
+        }
+        const listener = { message: (bytes: Uint8Array) => answered.push(fromUtf8(bytes)), closed() {} };
+        device.every(2_900, () => device.room.connect(listener)?.send(toUtf8(`${network.random()}`), false));
       }
-    }
-    await network.run(50_000);
+      await network.run(50_000);
 
-    expect(hostsOf(...devices), `seed ${seed}`).toHaveLength(1);
-  }
-});
+      expect(hostsOf(...devices), `seed ${seed}`).toHaveLength(1);
+      expect(notesOn(roles(devices)[0]), `seed ${seed}`).toEqual(expect.arrayContaining(answered));
+    }
+  },
+);
 
 it('bounds what a host can make its successor keep', () => {
   vi.spyOn(console, 'warn').mockImplementation(() => {});
