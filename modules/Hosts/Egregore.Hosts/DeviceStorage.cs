@@ -17,9 +17,6 @@ namespace Egregore.Hosts;
 /// </summary>
 internal sealed class DeviceStorage
 {
-    /// <summary>Beyond this number of rooms, the least recently played one is deleted.</summary>
-    public const int RoomsMax = 32;
-
     private const string KeyFile = "key";
     private const string PositionFile = "shared-position";
     private const string Heads = "heads/";
@@ -38,10 +35,6 @@ internal sealed class DeviceStorage
         _room = room;
         if (isNew || files[Heads + room] is [.., 1])
             Delete(room);
-        var others = files.Under(Heads).FindAll(head => head.Name != room);
-        // One at each start, so that no number of hostile files makes this slow.
-        if (others.Count >= RoomsMax)
-            Delete(others.MinBy(head => NumberIn(head.Bytes))!.Name);
         if (files[Heads + room] is { Length: HeadBytes } last)
             (LastTimeMs, LastHost) = (NumberIn(last), PeerId.Read(last.AsSpan(sizeof(long))));
 

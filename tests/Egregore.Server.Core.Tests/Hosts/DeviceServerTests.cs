@@ -158,7 +158,7 @@ public sealed partial class DeviceServerTests
     }
 
     [Fact]
-    public void The_files_stay_small_over_many_short_runs_and_rooms()
+    public void The_files_stay_small_over_many_short_runs_and_no_other_room_displaces_them()
     {
         var device = Open();
         for (var run = 0; run < 40; run++)
@@ -169,10 +169,10 @@ public sealed partial class DeviceServerTests
 
         Assert.InRange(device.Files.Values.Sum(bytes => bytes.Length), 0, 120_000);
         Assert.Equal(4_039, Assert.Single(device.Rows<Camp.Note>()).Text.Length);
-        for (var run = 1; run <= DeviceStorage.RoomsMax; run++)
+        for (var run = 1; run <= 40; run++)
             device.Start(device.Owner.Id, setup => setup with { Room = $"r{run}", TimeMs = setup.TimeMs + run });
-        Assert.DoesNotContain(device.Files.Keys, key => key.Contains(TestDevice.Room));
-        Assert.Contains("heads/r1", device.Files.Keys);
+        device.Start(device.Owner.Id);
+        Assert.Equal(4_039, Assert.Single(device.Rows<Camp.Note>()).Text.Length);
     }
 
     [Fact]
