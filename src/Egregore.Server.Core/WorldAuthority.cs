@@ -356,7 +356,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         _parts.Attendance.Update(nowMs);
         _parts.Effects?.Settle(nowMs);
         _parts.Ticks.RunDue(nowMs);
-        Transactor.Scheduler.StorePostponed();
+        Transactor.Scheduler.StorePostponed(isStopping: true);
         _parts.Checkpoints.StoreLast(nowMs);
         if (!Status.IsBlank)
             _parts.Carried.Store(isAsleep: _opensOnDemand && Transactor.Sessions.Count == 0);

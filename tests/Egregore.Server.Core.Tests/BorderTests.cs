@@ -230,16 +230,38 @@ public sealed partial class BorderTests
         Assert.Equal(1, ada.Sees<Marches.Shield>(ada.Id)!.Endings);
     }
 
-    [Fact]
-    public void A_timer_that_writes_across_a_border_fails_with_advice()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(0.002)]
+    [InlineData(0.004)]
+    [InlineData(0.1)]
+    public void A_timer_that_writes_across_a_border_runs_there_once(double secondsUntilKill)
     {
-        var (ada, _) = (JoinAt("Ada", 240), JoinAt("Bob", 240));
+        var ada = JoinAt("Ada", 10);
+        // More than can travel at once.
+        ada.Call(Marches.Calls.PromiseCoins(40));
+        GoTo(ada, OutOfSight);
+
+        _world.AdvanceUntil(() => _world.World("").Transactor.Zone!.Players.InTransit.Count() > 1);
+        _world.Advance(secondsUntilKill);
+        _world.Restart();
+        _world.Advance(seconds: 10);
+
+        Assert.Equal(140, CoinsOf(ada));
+        AssertJournalsReplay();
+    }
+
+    [Fact]
+    public void A_timer_that_writes_in_two_zones_fails_with_advice()
+    {
+        var (ada, bob) = (JoinAt("Ada", 240), JoinAt("Bob", 240));
         ada.Call(Marches.Calls.RaiseAllShields(staysInZone: true));
+        bob.Call(Marches.Calls.RaiseShield());
         GoTo(ada, Near);
 
         var error = Assert.Throws<InvalidOperationException>(() => _world.Advance(seconds: 10));
 
-        Assert.Contains("Pass the home of its rows to ctx.Schedule", error.Message, StringComparison.Ordinal);
+        Assert.Contains("writes in more than one zone", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -403,6 +425,17 @@ public sealed partial class BorderTests
             Purses.Put(new Purse(ctx.Sender, Purses.Find(ctx.Sender)!.Coins - coins));
             Purses.Put(new Purse(player, (Purses.Find(player)?.Coins ?? 0) + coins));
         }
+
+        [Reducer]
+        private static void PromiseCoins(ReducerContext ctx, int count)
+        {
+            for (var i = 0; i < count; i++)
+                ctx.Schedule(Calls.AddCoin(ctx.Sender), ctx.WorldTimeMs + DelayMs, CallHome.Zone);
+        }
+
+        [Reducer(Internal = true)]
+        private static void AddCoin(ReducerContext ctx, PeerId player) =>
+            Purses.Put(new Purse(player, (Purses.Find(player)?.Coins ?? 0) + 1));
 
         [Reducer]
         private static void Crown(ReducerContext ctx) => Thrones.Insert(new Throne(0, ctx.Sender));

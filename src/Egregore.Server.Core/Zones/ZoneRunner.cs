@@ -141,6 +141,8 @@ internal sealed partial class ZoneRunner
         Load = new ZoneLoad(shedder, zone, _messenger);
         _partition.Redirect = (session, other) =>
             _sessions.Find(session) is { } found && !MustStay(found.Peer) && Begin(found, other);
+        _partition.Strays.MayLeave = carrier => !MustStay(carrier);
+        _partition.Strays.Send = (carrier, other) => Depart(carrier, other, transactor.HostTimeMs);
         Resume();
     }
 

@@ -6,7 +6,8 @@ namespace Egregore.World;
 
 /// <summary>
 /// Runs the reducers that no client calls: scheduled calls, game loops and hooks. No client would retry them, so they
-/// wait here, in order, while their shared rows are unavailable. Those that exceed their budget are throttled.
+/// wait, in order, while their shared rows are unavailable. A hook that waits becomes a scheduled call before anything
+/// else is stored, so that no crash parts it from its cause. Those that exceed their budget are throttled.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CallScheduler : ITransactionRunner
@@ -14,9 +15,8 @@ public sealed class CallScheduler : ITransactionRunner
     private const int CallsPerTickMax = 1_000;
     private const int PostponedMax = 10_000;
 
-    private const string WrongHome =
-        "This scheduled call writes in another zone, so it is dropped. Pass the home of its rows to ctx.Schedule: a "
-        + "player, or CallHome.Zone.";
+    private const string NoHome =
+        "This scheduled call writes in more than one zone, so it can run in none. Schedule one call for each.";
 
     // A broken loop fails at every run, which would flood the log.
     private const int LoopReportEveryMs = 5_000;
@@ -27,15 +27,23 @@ public sealed class CallScheduler : ITransactionRunner
     private readonly Queue<(ReducerCall Call, PeerId Sender)> _postponed = new();
     private readonly Dictionary<PeerId, int> _postponedBySender = [];
 
-    // Hooks and loops that have used shared rows, until they are durable. They run again if they are undone.
+    // The senders of the hooks that have become scheduled calls, until no call is overdue.
+    private readonly HashSet<PeerId> _storedSenders;
+
+    // Hooks and loops that used shared rows or were stored, until that is durable. They wait again if it is undone.
     private readonly Queue<(ulong Transaction, ReducerCall Call, PeerId Sender)> _undurable = new();
     private readonly StepThrottle _throttle = new();
     private int _callsLeft;
     private bool _isCallHeldUp;
     private long _seatRulesQuietUntilMs;
 
-    internal CallScheduler(Transactor transactor, ITransactorOutput output) =>
-        (_transactor, _output) = (transactor, output);
+    internal CallScheduler(Transactor transactor, ITransactorOutput output)
+    {
+        _transactor = transactor;
+        _output = output;
+        var senders = transactor.Db.Table(transactor.Definition.Scheduled).Rows.Select(SenderOf);
+        _storedSenders = [.. senders.Where(sender => !sender.IsNone)];
+    }
 
     /// <summary>The world time at which the next scheduled call or loop is due; null if there is none.</summary>
     public long? NextDueMs =>
@@ -73,11 +81,14 @@ public sealed class CallScheduler : ITransactionRunner
         _isCallHeldUp = false;
         RunPostponed();
         RunDue(nowMs);
+        if (_storedSenders.Count > 0 && !(Timers.NextCallMs <= _transactor.WorldTimeMs))
+            _storedSenders.Clear();
     }
 
     internal void RunDue(long nowMs) => Timers.Run(this, nowMs - _transactor.Simulation.LagMs);
 
-    internal bool HasPostponed(PeerId player) => _postponedBySender.ContainsKey(player);
+    internal bool HasPostponed(PeerId player) =>
+        _postponedBySender.ContainsKey(player) || _storedSenders.Contains(player);
 
     /// <summary>Runs a hook now or later, but always after the earlier hooks of its player.</summary>
     public void RunHook(ReducerCall call, PeerId player, long nowMs)
@@ -105,11 +116,19 @@ public sealed class CallScheduler : ITransactionRunner
         Array.ForEach(later, _postponed.Enqueue);
     }
 
-    /// <summary>For a world that stops: stores the postponed calls as scheduled calls, which are due at once.</summary>
-    internal void StorePostponed()
+    /// <summary>Stores the postponed hooks as scheduled calls, which are due at once.</summary>
+    /// <param name="isStopping">Whether it stores loops too. Otherwise their next run would be stored as well.</param>
+    internal void StorePostponed(bool isStopping)
     {
-        while (_postponed.TryPeek(out var first) && TryStore(first.Call, first.Sender))
-            DequeuePostponed();
+        var hasRoom = true;
+        for (var left = _postponed.Count; left > 0; left--)
+        {
+            var (call, sender) = _postponed.Peek();
+            if ((isStopping || FindLoop(call) is null) && hasRoom && (hasRoom = TryStore(call, sender)))
+                DequeuePostponed();
+            else
+                _postponed.Enqueue(_postponed.Dequeue());
+        }
     }
 
     /// <summary>Reports the calls that are still postponed when the world has stopped.</summary>
@@ -156,7 +175,7 @@ public sealed class CallScheduler : ITransactionRunner
                 new(RecordKind.Scheduled, reducer, arguments)
                 {
                     Scheduled = id,
-                    Sender = new PeerId(call.SenderHigh, call.SenderLow),
+                    Sender = SenderOf(call),
                     ArgumentBytes = call.Arguments.Span,
                 }
             );
@@ -167,10 +186,16 @@ public sealed class CallScheduler : ITransactionRunner
             if (outcome.Code is RefusalCode.None or RefusalCode.StorageUnavailable)
                 return;
             _throttle.Charge(_transactor.WorldTimeMs, _transactor.PenaltyMs);
-            if (_transactor.Zone?.TargetZone is not null)
-                _output.ReducerFailed(reducer.Title, new ReducerRejectedException(WrongHome));
+            if (_transactor.Zone is { TargetZone: { } target } zone)
+            {
+                if (zone.Strays.TryForward(call, target))
+                    return;
+                _output.ReducerFailed(reducer.Title, new ReducerRejectedException(NoHome));
+            }
             else if (outcome.Code == RefusalCode.Rejected)
+            {
                 _output.ReducerRejected(call.Reducer, outcome.Text);
+            }
         }
         else
         {
@@ -269,16 +294,12 @@ public sealed class CallScheduler : ITransactionRunner
             _undurable.Dequeue();
     }
 
-    private void SetPostponed(ReducerCall call, bool isPostponed)
-    {
-        if (
-            _transactor.Definition.FindReducer(call.Reducer) is { } reducer
-            && _loops.TryGetValue(reducer, out var loop)
-        )
-        {
-            loop.IsPostponed = isPostponed;
-        }
-    }
+    private static PeerId SenderOf(ScheduledCall call) => new(call.SenderHigh, call.SenderLow);
+
+    private Loop? FindLoop(ReducerCall call) =>
+        _transactor.Definition.FindReducer(call.Reducer) is { } reducer ? _loops.GetValueOrDefault(reducer) : null;
+
+    private void SetPostponed(ReducerCall call, bool isPostponed) => FindLoop(call)?.IsPostponed = isPostponed;
 
     private bool TryPostpone(ReducerCall call, PeerId sender)
     {
@@ -297,6 +318,12 @@ public sealed class CallScheduler : ITransactionRunner
     {
         for (var i = 0; i < CallsPerTickMax && !_transactor.Journal.IsBehind && _postponed.TryPeek(out var first); i++)
         {
+            if (_storedSenders.Contains(first.Sender) && FindLoop(first.Call) is null)
+            {
+                StorePostponed(isStopping: false);
+                return;
+            }
+
             var outcome = Run(first.Call, first.Sender, _transactor.HostTimeMs);
             if (outcome.Code == RefusalCode.StorageUnavailable)
                 return;
@@ -323,7 +350,13 @@ public sealed class CallScheduler : ITransactionRunner
         };
         // It moves with its player, if that is still in this zone.
         var home = _transactor.Sessions.Find(sender) is null ? default : sender;
-        return _transactor.Write(() => _transactor.Context.AddCall(row, home)).Code == RefusalCode.None;
+        var outcome = _transactor.Write(() => _transactor.Context.AddCall(row, home));
+        if (outcome.Code != RefusalCode.None)
+            return false;
+        _storedSenders.Add(sender);
+        ForgetDurable();
+        _undurable.Enqueue((outcome.Transaction, call, sender));
+        return true;
     }
 
     private sealed class Loop(ReducerDefinition reducer)

@@ -73,6 +73,7 @@ public sealed class JournalQueue
         if (_writing is not null || _open.IsEmpty)
             return null;
         Invariant.Check(!_db.IsInTransaction && _spare.IsEmpty);
+        _transactor.Scheduler.StorePostponed(isStopping: false);
         BeforeGroup?.Invoke();
         // A player who joins, or whose call has changed shared rows, gets them with this group.
         _transactor.Shared?.Update();

@@ -33,6 +33,7 @@ public sealed class ZonePartition : IPartition
         Map = new ZoneMap(game.ZoneCells, zone);
         Players = new PlayerHandoffs(transactor, Map);
         Borders = new BorderMirror(transactor, Map, Players);
+        Strays = new StrayCalls(transactor, Map, Players);
         _db.Partition = this;
         // Ghosts may have left while this zone was down.
         Borders.RemoveGhosts(Players.Known, nowMs);
@@ -44,6 +45,8 @@ public sealed class ZonePartition : IPartition
     public PlayerHandoffs Players { get; }
 
     public BorderMirror Borders { get; }
+
+    internal StrayCalls Strays { get; }
 
     /// <summary>
     /// Called to redirect a session to the zone in which its call writes. If it returns true, the call is not answered
