@@ -30,22 +30,43 @@ public sealed class Content<T>() : ContentKind(typeof(T))
     /// </summary>
     public Func<T, string>? Preview { get; init; }
 
+    /// <summary>
+    /// Read the assets that have an earlier <see cref="ContentKind.Version"/>, or do not fit the record. The first that
+    /// takes an asset converts it. A server refuses to start while it has an asset that none takes. Default: none.
+    /// </summary>
+    public IReadOnlyList<AssetMigration<T>> Migrations { get; init; } = [];
+
     /// <summary>A generator that follows a theme, a level and tags.</summary>
     internal Func<Recipe, T>? Follow { get; init; }
 
     internal Func<T, AssetData> Wrap
     {
-        get => field ?? (value => AssetData.Custom(new Custom { Kind = Kind, Record = Codec.Write(value) }));
+        get =>
+            field
+            ?? (
+                value =>
+                    AssetData.Custom(
+                        new Custom
+                        {
+                            Kind = Kind,
+                            Version = Version,
+                            Record = Codec.Write(value),
+                        }
+                    )
+            );
         init;
     }
 
     internal Func<AssetData, T> Unwrap
     {
-        get => field ?? (data => (T)(data.Value is Custom custom ? Codec.Read(custom.Record)! : data.Value));
+        get => field ?? (data => (T)(data.Value is Custom custom ? Codec.Read(Upgrade(custom)!)! : data.Value));
         init;
     }
 
     internal override bool CanGenerate => Generate is not null || Follow is not null;
+
+    internal override IEnumerable<(int Version, FieldForm? Form)> Forms =>
+        [(Version, Form), .. Migrations.Select(one => (one.Version, one.Codec?.Form))];
 
     /// <summary>Returns the bytes in which a value is shared. It does not validate them.</summary>
     public byte[] Encode(T value) =>
@@ -62,18 +83,34 @@ public sealed class Content<T>() : ContentKind(typeof(T))
 
     internal override void Check(AssetData data, ContentCheck check)
     {
-        if (data.Value is Custom custom)
-            FieldRules.Check(custom.Record.Name is "" ? custom.Record : null, Form, check);
-        if (check.Problems.Count > 0)
-            return;
         try
         {
+            if (data.Value is Custom custom)
+                FieldRules.Check(custom.Record.Name is "" ? Upgrade(custom) : null, Form, check);
+            if (check.Problems.Count > 0)
+                return;
             var value = Unwrap(data);
             Validate?.Invoke(value, check);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             check.Report($"The game's rules cannot check this {Kind}: {e.GetBaseException().Message}");
+        }
+    }
+
+    internal override string? FindMisfit(Custom asset)
+    {
+        try
+        {
+            if (Upgrade(asset) is { } record)
+                return FieldRules.FindMisfit(record, Form);
+            return Migrations.Any(one => one.Takes(asset))
+                ? null
+                : $"No migration takes it from version {asset.Version}.";
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return $"Its migration throws {e.GetBaseException().GetType().Name}: {e.GetBaseException().Message}";
         }
     }
 
@@ -95,4 +132,16 @@ public sealed class Content<T>() : ContentKind(typeof(T))
     internal override FieldValue ToFields(AssetData valid) => Codec.Write(Unwrap(valid));
 
     internal override AssetData FromFields(FieldValue fields) => Wrap((T)Codec.Read(fields)!);
+
+    /// <summary>
+    /// An untrusted asset's fields as this version would have them; null if it has none for the asset.
+    /// </summary>
+    private FieldValue? Upgrade(Custom asset)
+    {
+        var own = asset.Version == Version ? Codec.Rename(asset.Record) : null;
+        var migration = Migrations.FirstOrDefault(one => one.Takes(asset));
+        if (migration is null || (own is not null && FieldRules.Fits(own, Form)))
+            return own;
+        return migration.Convert(asset) is { } converted ? Codec.Write(converted) : null;
+    }
 }

@@ -76,6 +76,9 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
     /// <inheritdoc/>
     public override bool NeedsMesh => true;
 
+    /// <inheritdoc/>
+    public override ISharedRowsCheck SharedRowsCheck => new StoredAssets(Catalog);
+
     /// <summary>False where the simulator gives each player its own client part.</summary>
     internal bool HasClient { get; init; } = true;
 

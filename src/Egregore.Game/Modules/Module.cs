@@ -56,6 +56,10 @@ public abstract class Module : GameSystem
     [EditorBrowsable(EditorBrowsableState.Never)]
     public virtual bool PaysAuthors => false;
 
+    /// <summary>What a migration checks in its shared rows, beyond their types. Default: nothing.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public virtual ISharedRowsCheck? SharedRowsCheck => null;
+
     /// <summary>Returns the game's modules, with any that this one needs appended.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public virtual IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) => modules;

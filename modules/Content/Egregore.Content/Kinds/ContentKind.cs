@@ -21,6 +21,11 @@ public abstract class ContentKind : Module
     public string Kind { get; init; }
 
     /// <summary>
+    /// Raise it when stored assets need one of the <see cref="Content{T}.Migrations"/>, as for a table. Default 1.
+    /// </summary>
+    public int Version { get; init; } = 1;
+
+    /// <summary>
     /// The page that plays an asset, relative to the studio, with <c>{id}</c> for its id: <c>"./?map={id}"</c>. The
     /// studio then offers <i>Play</i>. Default: none.
     /// </summary>
@@ -52,6 +57,12 @@ public abstract class ContentKind : Module
 
     internal bool Holds(AssetData data) =>
         data.Type == Type && (data.Value is not Custom custom || custom.Kind == Kind);
+
+    /// <summary>The forms of the records that it reads, with their versions.</summary>
+    internal abstract IEnumerable<(int Version, FieldForm? Form)> Forms { get; }
+
+    /// <summary>Why this version cannot read an asset of this kind; null if it can, or retires it on purpose.</summary>
+    internal abstract string? FindMisfit(Custom asset);
 
     /// <summary>Checks an untrusted asset of this kind.</summary>
     internal abstract void Check(AssetData data, ContentCheck check);

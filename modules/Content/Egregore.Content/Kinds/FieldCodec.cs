@@ -12,7 +12,14 @@ namespace Egregore.Content;
 /// <param name="Form">The description.</param>
 /// <param name="Write">Expects a value of the field's type.</param>
 /// <param name="Read">Expects a value that <see cref="FieldRules"/> accepts for the form.</param>
-internal sealed record FieldCodec(FieldForm Form, Func<object?, FieldValue> Write, Func<FieldValue, object?> Read);
+internal sealed record FieldCodec(FieldForm Form, Func<object?, FieldValue> Write, Func<FieldValue, object?> Read)
+{
+    /// <summary>Gives the fields and choices of an untrusted value their current names.</summary>
+    public Func<FieldValue, FieldValue> Rename { get; init; } = value => value;
+
+    /// <summary>The names that its field has had.</summary>
+    public string[] EarlierNames { get; init; } = [];
+}
 
 /// <summary>Builds the <see cref="FieldCodec"/> of a type by reflection.</summary>
 [RequiresUnreferencedCode("The record and the types of its fields are read by reflection.")]
@@ -61,7 +68,10 @@ internal static class FieldCodecs
                     value is ImmutableArray<T> { IsDefault: false } all ? all.Select(one => element.Write(one)) : []
                 ),
             value => value.Items.Select(item => (T)element.Read(item)!).ToImmutableArray()
-        );
+        )
+        {
+            Rename = value => value with { Items = [.. value.Items.Select(element.Rename)] },
+        };
 
     private static (double Min, double Max)? RangeOf(Type type) =>
         type == typeof(byte) ? (0, byte.MaxValue)
@@ -117,10 +127,24 @@ internal static class FieldCodecs
             read ?? (value => value.Text)
         );
 
-    private static FieldCodec Choice(Type type) =>
-        Text(new() { Kind = ValueKind.Choice, Options = [.. Enum.GetNames(type)] }, value =>
+    private static FieldCodec Choice(Type type)
+    {
+        var names = Enum.GetNames(type);
+        var codec = Text(new() { Kind = ValueKind.Choice, Options = [.. names] }, value =>
             Enum.Parse(type, value.Text)
         );
+        return codec with
+        {
+            Rename = value => names.Contains(value.Text) ? value : value with { Text = Successor(value.Text) },
+        };
+
+        string Successor(string name) =>
+            Array.Find(names, one => EarlierNames(type.GetField(one)!.GetCustomAttributes(false)).Contains(name))
+            ?? name;
+    }
+
+    private static IEnumerable<string> EarlierNames(object[] attributes) =>
+        attributes.OfType<RenamedFromAttribute>().SelectMany(attribute => attribute.Names);
 
     private static FieldCodec Optional(FieldCodec inner) =>
         new(
@@ -130,7 +154,10 @@ internal static class FieldCodecs
             },
             value => value is null ? new() : inner.Write(value),
             value => value.Kind == ValueKind.None ? null : inner.Read(value)
-        );
+        )
+        {
+            Rename = inner.Rename,
+        };
 
     private static FieldForm Grid(TilesAttribute tiles, string path)
     {
@@ -170,7 +197,19 @@ internal static class FieldCodecs
         }
 
         var fields = properties.ConvertAll(one => Field(one, Array.Find(parameters, p => p.Name == one.Name), path));
-        return new(new() { Kind = ValueKind.Record, Fields = [.. fields.Select(field => field.Form)] }, Write, Read);
+        return new(new() { Kind = ValueKind.Record, Fields = [.. fields.Select(field => field.Form)] }, Write, Read)
+        {
+            Rename = value => value with { Items = [.. value.Items.Select(RenameField)] },
+        };
+
+        FieldValue RenameField(FieldValue item) =>
+            (fields.Find(one => one.Form.Name == item.Name) ?? fields.Find(one => one.EarlierNames.Contains(item.Name)))
+                is { } field
+                ? field.Rename(item) with
+                {
+                    Name = field.Form.Name,
+                }
+                : item;
 
         FieldValue Write(object? record) =>
             Group(
@@ -196,6 +235,10 @@ internal static class FieldCodecs
             parameter is { HasDefaultValue: true }
             && (parameter.DefaultValue is not null || codec.Form is { IsOptional: true } or { Kind: ValueKind.List });
         var initial = hasDefault ? codec.Write(parameter!.DefaultValue) : null;
-        return codec with { Form = codec.Form with { Name = FieldPaths.CamelCase(property.Name), Initial = initial } };
+        return codec with
+        {
+            Form = codec.Form with { Name = FieldPaths.CamelCase(property.Name), Initial = initial },
+            EarlierNames = [.. EarlierNames(attributes).Select(FieldPaths.CamelCase)],
+        };
     }
 }

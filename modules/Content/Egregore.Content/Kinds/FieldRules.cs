@@ -21,6 +21,16 @@ internal static class FieldRules
             Check(value.Items[i], form.Fields[0], check, FieldPaths.Join(path, $"{i}"));
     }
 
+    public static bool Fits(FieldValue value, FieldForm form) => FindMisfit(value, form) is null;
+
+    /// <summary>The first thing that <see cref="Check"/> would report, or null.</summary>
+    public static string? FindMisfit(FieldValue value, FieldForm form)
+    {
+        var check = new ContentCheck(new());
+        Check(value, form, check);
+        return check.FirstMessage;
+    }
+
     // Anything that the record would not read could carry text past the language filter.
     private static bool HasShape(FieldValue value, FieldForm form) =>
         (value.Kind == form.Kind || (value.Kind == ValueKind.None && form.IsOptional))

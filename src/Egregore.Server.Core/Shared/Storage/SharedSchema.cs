@@ -1,3 +1,5 @@
+using System.Text;
+using Egregore.Modules;
 using Egregore.Protocol;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -53,7 +55,7 @@ internal sealed class SharedSchema
     public byte[]? Entry { get; private set; }
 
     /// <summary>Whether this version can use the entries as they are.</summary>
-    public bool Fits => !Plan.IsRefused && _rebuilt.Count == 0;
+    public bool Fits { get; private set; } = true;
 
     /// <summary>The definition in which exactly the shared tables are durable.</summary>
     /// <param name="game">An instance that no world uses.</param>
@@ -111,11 +113,20 @@ internal sealed class SharedSchema
 
     private static string LayoutOf(TableDefinition table) => table.LoadsOnDemand ? $"on demand;{table.Selectors}" : "";
 
+    private static string RulesOf(ISharedRowsCheck check) =>
+        $"{JournalFormat.Crc32C(Encoding.UTF8.GetBytes(check.Rules))}";
+
     /// <exception cref="SchemaRefusedException">This version cannot migrate the rows.</exception>
     public SharedSchema Accepted() =>
         Plan.IsRefused
             ? throw new SchemaRefusedException($"In the shared tables: {Plan.ToException("its world").Message}")
             : this;
+
+    /// <summary>The rules of a module's check are stored as the layout of the complement of its table's id.</summary>
+    private IEnumerable<(uint Table, ISharedRowsCheck Check)> Checks() =>
+        from check in _definition.Modules.OfType<Module>().Select(one => one.SharedRowsCheck).OfType<ISharedRowsCheck>()
+        join table in _definition.DurableTables on check.Table equals table.Name
+        select (table.Id, check);
 
     private void Write(long nowMs)
     {
@@ -145,6 +156,8 @@ internal sealed class SharedSchema
         writer.Raw(header.Span);
         foreach (var table in _definition.DurableTables)
             _layouts[table.Id] = LayoutOf(table);
+        foreach (var (table, check) in Checks())
+            _layouts[~table] = RulesOf(check);
         foreach (var (id, layout) in _layouts.OrderBy(table => table.Key))
         {
             writer.UInt32(id);
@@ -173,12 +186,14 @@ internal sealed class SharedSchema
 
         if (!loadsRows)
             return loaded;
+        var checks = Checks().Where(one => _layouts.GetValueOrDefault(~one.Table) != RulesOf(one.Check)).ToList();
         var heads = Read([.. header.Tables.Select(table => EntryKeys.Under(new TableGeneration(table.Id, 0).HeadKey))]);
         Dictionary<uint, TableGeneration> generations = [];
         foreach (var (table, head) in header.Tables.Zip(heads))
         {
             (generations[table.Id], var count) = TableGeneration.Read(table.Id, head.FirstOrDefault().Value);
-            loaded.Unloaded[table.Id] = _rebuilt.ContainsKey(table.Id) ? 0 : Math.Max(0, count - SampleRows);
+            var needsAll = _rebuilt.ContainsKey(table.Id) || checks.Exists(one => one.Table == table.Id);
+            loaded.Unloaded[table.Id] = needsAll ? 0 : Math.Max(0, count - SampleRows);
         }
 
         var ranges = header
@@ -196,6 +211,13 @@ internal sealed class SharedSchema
         Plan = loaded.Complete(
             new SchemaComparison(header, migration, _definition, false, loaded) { IsInUse = isInUse }.Run()
         );
+        // A version that drains goes on beside rows that only its successor can read.
+        Fits = !Plan.IsRefused && _rebuilt.Count == 0;
+        var refusals =
+            from one in checks
+            from problem in one.Check.FindProblems(loaded.Db, _definition.RemovedTables)
+            select new SchemaStep(SchemaStepKind.Refuse, one.Check.Table, problem);
+        Plan = new([.. Plan.Steps, .. refusals]);
         return loaded;
     }
 
