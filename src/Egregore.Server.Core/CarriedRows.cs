@@ -1,3 +1,5 @@
+using System.Text;
+using Egregore.Protocol;
 using Egregore.Server.Core.Telemetry;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -9,7 +11,8 @@ namespace Egregore.Server.Core;
 /// They wait in its journal, with their layouts, since the next version of the game may have other types for them.
 /// </summary>
 /// <remarks>
-/// The parts together hold, for each table: <c>name | u32 length | layout | u32 count | (u32 length | row)*</c>.
+/// The parts together hold, for each table: <c>name | u32 version | u32 length | layout | u32 count |
+/// (u32 length | row)*</c>.
 /// </remarks>
 internal sealed class CarriedRows(Game game, Transactor transactor, WorldLog log)
 {
@@ -47,7 +50,7 @@ internal sealed class CarriedRows(Game game, Transactor transactor, WorldLog log
         });
     }
 
-    /// <summary>Replaces the rows of each table, unless one of its fields has changed its meaning.</summary>
+    /// <summary>Replaces the rows of each table that can be migrated as a durable one would be.</summary>
     /// <param name="hasMatch">Whether a rollback match has been recovered, with the same public rows.</param>
     public void Restore(bool hasMatch)
     {
@@ -56,20 +59,22 @@ internal sealed class CarriedRows(Game game, Transactor transactor, WorldLog log
         while (!reader.IsEnd && !reader.Failed)
         {
             var name = reader.Text();
-            var layout = reader.Raw(reader.UInt32());
+            var version = (int)reader.UInt32();
+            var schema = new TableSchema(name, [], 0) { Layout = Encoding.UTF8.GetString(reader.Raw(reader.UInt32())) };
             List<byte[]> rows = [];
             for (var left = reader.UInt32(); left > 0 && !reader.Failed; left--)
                 rows.Add(reader.Raw(reader.UInt32()).ToArray());
-            if (tables.Find(one => one.Definition.Name == name) is not { } table)
+            if (reader.Failed || tables.Find(one => IsNamed(one.Definition, name)) is not { } table)
                 continue;
-            if (LayoutOf(table).FindMismatch(layout) is null)
+            try
             {
-                Replace(table, rows);
+                var stored = StoredTable.Of(table.Definition) with { Schema = schema, Version = version };
+                Replace(table, Convert(new TableMigration(stored, table.Definition), rows, table));
                 tables.Remove(table);
             }
-            else if (rows.Count > 0)
+            catch (MigrationException exception)
             {
-                log.LogNotCarried(name, rows.Count, "its fields have changed");
+                log.LogNotCarried(name, rows.Count, exception.Message);
             }
         }
 
@@ -87,14 +92,22 @@ internal sealed class CarriedRows(Game game, Transactor transactor, WorldLog log
             transactor.Write(_parts.DeleteAll);
     }
 
-    private static GameLayouts LayoutOf(Table table) => new([table.Definition], [], [], areRowsReceived: true);
+    private static bool IsNamed(TableDefinition table, string name) =>
+        table.Name == name || table.EarlierNames.Any(earlier => SchemaWording.IsSameName(earlier, name));
+
+    /// <exception cref="MigrationException">The rows would change their meaning.</exception>
+    private static object[] Convert(TableMigration migration, List<byte[]> rows, Table table) =>
+        rows.Count > 0 && migration.Steps.Find(step => step.Kind == SchemaStepKind.Refuse) is { } refusal
+            ? throw new MigrationException(refusal.Table, refusal.Text)
+            : [.. rows.Select(row => migration.Convert(row, table)).OfType<object>()];
 
     /// <summary>Null if it needs more than the given bytes.</summary>
     private static byte[]? Encode(Table table, int bytesMax)
     {
         var to = new PartWriter();
         to.Text(table.Definition.Name);
-        Add(LayoutOf(table).Bytes.Span);
+        to.UInt32((uint)table.Definition.Version);
+        Add(Encoding.UTF8.GetBytes($"{string.Join(';', TypeLayout.EntriesOf(table.Definition.Schema))};"));
         to.UInt32((uint)table.Count);
         foreach (var row in table.Objects.TakeWhile(_ => to.Length <= bytesMax))
         {
@@ -111,13 +124,13 @@ internal sealed class CarriedRows(Game game, Transactor transactor, WorldLog log
         }
     }
 
-    private void Replace(Table table, List<byte[]> rows) =>
+    private void Replace(Table table, object[] rows) =>
         transactor.Write(() =>
         {
-            transactor.Db.AllowChanges(table.Count + rows.Count);
+            transactor.Db.AllowChanges(table.Count + rows.Length);
             table.DeleteAll();
             foreach (var row in rows)
-                table.TryPutBytes(row);
+                table.Put(row);
         });
 
     /// <summary>Outside a rollback match, the tables of the engine's modules describe objects in memory.</summary>

@@ -53,6 +53,27 @@ public sealed partial class CarriedRowsTests
         Assert.InRange(world.Rows<Race.Lap>("final").Single().Ticks, before, before + 20);
     }
 
+    [Fact]
+    public void They_migrate_like_durable_rows()
+    {
+        Func<Game> release = () => new Pond();
+        var world = new TestWorld(() => release());
+        world.Call(Pond.Calls.Feed(2));
+
+        Deploy(() => new WiderPond());
+        Assert.Equal([new(0, "fed", 3), new(1, "fed", 3)], world.Rows<WiderPond.Duck>());
+
+        Deploy(() => new Lake());
+        Assert.Equal([new(0, 30), new(1, 30)], world.Rows<Lake.Swan>());
+
+        void Deploy(Func<Game> next)
+        {
+            world.StopServer();
+            release = next;
+            world.StartServer();
+        }
+    }
+
     private static void Restart(TestWorld<Pond> world, bool kill)
     {
         world.StopServer(kill);
@@ -73,6 +94,22 @@ public sealed partial class CarriedRowsTests
             for (var id = 0; id < count; id++)
                 Ducks.Put(new Duck(id, "fed"));
         }
+    }
+
+    public sealed partial class WiderPond : Game
+    {
+        [Table(Durable = false)]
+        public partial record Duck([Key] long Id, [RenamedFrom("Name")] string Title, int Lives = 3);
+    }
+
+    public sealed partial class Lake : Game
+    {
+        [Table(Durable = false, Version = 2)]
+        [RenamedFrom("Duck")]
+        public partial record Swan([Key] long Id, int Health);
+
+        [Migration]
+        private static Swan? FromDuck(long id, int lives) => new(id, 10 * lives);
     }
 
     public sealed partial class Race(int version) : Game

@@ -44,8 +44,7 @@ public sealed class GameLayouts
         IEnumerable<TableDefinition> tables,
         ReducerDefinition[] reducers,
         IEnumerable<EventDefinition> events,
-        ulong predictedHash = 0,
-        bool areRowsReceived = false
+        ulong predictedHash = 0
     )
     {
         var (writer, numbers) = (new PartWriter(), new Dictionary<string, int>(StringComparer.Ordinal));
@@ -59,7 +58,7 @@ public sealed class GameLayouts
             Add($"return value of {reducer.Name}", reducer.IsInternal ? null : reducer.Result);
         }
         foreach (var table in tables)
-            Add($"table {table.Name}", table.Schema, table.Version, areRowsReceived);
+            Add($"table {table.Name}", table.Schema, table.Version);
         foreach (var declared in events)
             Add($"event {declared.Name}", declared.Schema);
         Bytes = writer.Written[..length];
