@@ -195,10 +195,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
         return true;
     }
 
-    /// <summary>
-    /// Deletes all rows. A shared table may have any size; in a room's table, each row counts as one of the call's row
-    /// changes.
-    /// </summary>
+    /// <summary>Deletes all rows, however many there are.</summary>
     public void Clear()
     {
         if (Typed.IsShared && !IsDiscarded && HasTooManyRowsToRecord)
@@ -206,6 +203,7 @@ public sealed partial class Table<TRow, TKey> : Table, IEnumerable<TRow>
             ClearUnrecorded();
             return;
         }
+        Database.AllowChanges(Count);
         foreach (var row in Rows)
             Delete(_key(row));
     }

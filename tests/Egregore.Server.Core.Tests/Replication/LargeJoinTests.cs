@@ -87,6 +87,19 @@ public sealed partial class LargeJoinTests(ITestOutputHelper output)
         }
     }
 
+    [Fact]
+    public void A_rooms_table_of_more_rows_than_a_call_may_change_is_cleared_for_good()
+    {
+        Fill(70_000);
+        var ada = _world.Join("Ada");
+
+        _world.Call(Quarry.Calls.Empty());
+
+        _world.AdvanceUntil(() => ada.Rows<Quarry.Stone>().Count == 0);
+        _world.Restart();
+        Assert.Empty(_world.Rows<Quarry.Stone>());
+    }
+
     /// <summary>The heap holds the world, its virtual disk and its network too.</summary>
     [Fact]
     [Trait("Suite", "Soak")]
@@ -222,6 +235,9 @@ public sealed partial class LargeJoinTests(ITestOutputHelper output)
             if (flushes > 1)
                 ctx.Schedule(Calls.Stir(seed, flushes - 1), ctx.WorldTimeMs + 30);
         }
+
+        [Reducer(Internal = true)]
+        private void Empty(ReducerContext ctx) => Stones.Clear();
 
         [Reducer(BytesMax = 100_000)]
         private string Describe(ReducerContext ctx, int length) => new('x', length);
