@@ -41,7 +41,13 @@ internal sealed class SharedRooms(INodes nodes, GameRooms here)
             return RoomRefusal.None;
         try
         {
-            return await Task.Run(() => here.Create(room, address), cancel);
+            // It blocks, and the pool's threads have to answer other nodes and players.
+            return await Task.Factory.StartNew(
+                () => here.Create(room, address),
+                cancel,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
         }
         catch (JournalStoreException e)
         {

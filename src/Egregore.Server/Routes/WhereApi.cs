@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Egregore.Server.Api;
 using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Nodes;
@@ -26,6 +27,9 @@ internal sealed class WhereApi(
     SharedRooms? shared = null
 )
 {
+    // A class that enters a room together has one address, which creates that room and pays for waking it only once.
+    private readonly ConcurrentDictionary<(string Room, string Address), Lazy<Task<IResult?>>> _lookups = [];
+
     public static void Map(IEndpointRouteBuilder app)
     {
         var where = app.MapGroup("/where").ExcludeFromDescription();
@@ -39,24 +43,38 @@ internal sealed class WhereApi(
         var address = RateLimits.AddressOf(context);
         if (nodes is null)
             return await FindAloneAsync(room, address);
-        var cancel = context.RequestAborted;
-        if (room is not null)
+        if (room is null)
+            return await LocateAsync(HostedWorlds.Main, context.RequestAborted);
+        var pending = _lookups.GetOrAdd((RoomNames.Normalize(room), address), key => new(() => WakeAsync(key)));
+        if (await pending.Value.WaitAsync(context.RequestAborted) is { } result)
+            return result;
+        await RateLimits.RefuseAsync(context);
+        return TypedResults.Empty;
+    }
+
+    /// <summary>
+    /// In a cluster, this request wakes the room, and not the socket. Null if its address cannot pay.
+    /// </summary>
+    private async Task<IResult?> WakeAsync((string Room, string Address) key)
+    {
+        var (room, address) = key;
+        var cancel = CancellationToken.None;
+        try
         {
-            room = RoomNames.Normalize(room);
             var refusal = await lookup.FindAsync(room, address, () => shared!.CheckAsync(room, address, cancel));
             if (refusal != RoomRefusal.None)
                 return Problems.Of(refusal);
-            // In a cluster, this request wakes the room, and not the socket.
-            if (!await nodes.IsAwakeAsync(room, cancel) && !await lookup.TryPayForWakeAsync(address, cancel))
-            {
-                await RateLimits.RefuseAsync(context);
-                return TypedResults.Empty;
-            }
+            var isPaid = await nodes!.IsAwakeAsync(room, cancel) || await lookup.TryPayForWakeAsync(address, cancel);
+            return isPaid ? await LocateAsync(room, cancel) : null;
         }
-
-        var node = await nodes.FindAsync(room ?? HostedWorlds.Main, cancel);
-        return TypedResults.Ok(new WorldLocation(node, nodes.All));
+        finally
+        {
+            _lookups.TryRemove(key, out _);
+        }
     }
+
+    private async Task<IResult> LocateAsync(string world, CancellationToken cancel) =>
+        TypedResults.Ok(new WorldLocation(await nodes!.FindAsync(world, cancel), nodes.All));
 
     private async Task<IResult> FindAloneAsync(string? room, string address)
     {
