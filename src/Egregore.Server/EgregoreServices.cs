@@ -68,7 +68,9 @@ public static class EgregoreServices
         services.TryAddSingleton<AuthorityOptions>(s => s.GetRequiredService<ServerOptions>());
         services.TryAddSingleton<RandomSource, SystemRandom>();
         services.TryAddSingleton(_ => GameBounds.Define(game, options));
-        services.TryAddSingleton(s => WorldStorage.OpenStore(s.GetRequiredService<ServerOptions>()));
+        services.TryAddSingleton(s =>
+            WorldStorage.OpenStore(s.GetRequiredService<ServerOptions>(), s.GetRequiredService<TimeProvider>())
+        );
         services.TryAddSingleton(s => new OriginPolicy(
             [.. options.AllowedOrigins],
             s.GetRequiredService<ILogger<OriginPolicy>>(),

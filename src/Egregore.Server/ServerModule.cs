@@ -102,10 +102,12 @@ public abstract class ServerModule
     /// <param name="seed">The worlds' seed.</param>
     /// <param name="shared">The shared tables.</param>
     /// <param name="journals">The worlds' journals. The name is empty for the main world.</param>
+    /// <param name="isInUse">Whether the stored version still runs, and so may write more.</param>
     protected static IReadOnlyList<(string Title, SchemaPlan Plan)> PreviewJournals(
         Game game,
         ulong seed,
         ISharedStore shared,
-        IEnumerable<(string World, IJournalStore Store)> journals
-    ) => OfflineMigration.Preview(game, seed, shared, journals);
+        IEnumerable<(string World, IJournalStore Store)> journals,
+        bool isInUse = false
+    ) => OfflineMigration.Preview(game, seed, shared, journals, isInUse);
 }

@@ -20,6 +20,7 @@ public sealed class WorldBuilder
     private readonly List<SeatRule> _seatRules = [];
     private readonly Dictionary<string, ClientKernel> _clientKernels = [];
     private string[] _removedTables = [];
+    private string[] _scheduledReducers = [];
     private IMotionRules? _motion;
 
     /// <summary>Whether players have no position.</summary>
@@ -97,6 +98,9 @@ public sealed class WorldBuilder
     /// the table refuses to open.
     /// </summary>
     public void RemovedTable(string name) => _removedTables = [.. _removedTables, name];
+
+    /// <summary>Declares that the rules may schedule a reducer, so the version that takes over must have it.</summary>
+    public void Schedules(string reducer) => _scheduledReducers = [.. _scheduledReducers, reducer];
 
     /// <summary>
     /// Registers a reducer: one transaction each time it runs. If it throws, the transaction is rolled back.
@@ -390,6 +394,7 @@ public sealed class WorldBuilder
             RulesOfSeats = [.. _seatRules],
             Budget = Budget,
             RemovedTables = _removedTables,
+            ScheduledReducers = _scheduledReducers,
             Modules = Modules,
             StepRules = [.. _stepRules],
             ClientKernels = _clientKernels,

@@ -176,6 +176,9 @@ public sealed class WorldDefinition
     /// <summary>The names of tables that the game declares as removed.</summary>
     internal string[] RemovedTables { get; init; } = [];
 
+    /// <summary>The names of the reducers that the rules may schedule.</summary>
+    internal string[] ScheduledReducers { get; init; } = [];
+
     internal TableDefinition<ScheduledCall, ScheduledId> Scheduled { get; }
 
     /// <summary>Players who went to other zones or came from them; only the server of a zone has it.</summary>
@@ -233,6 +236,7 @@ public sealed class WorldDefinition
             RulesOfSeats = RulesOfSeats,
             Budget = Budget,
             RemovedTables = RemovedTables,
+            ScheduledReducers = ScheduledReducers,
             Modules = Modules,
             ClientKernels = ClientKernels,
             Moved = moved,

@@ -57,6 +57,19 @@ public sealed partial class MigrateCommandTests : ITransactorOutput, IDisposable
         Assert.Equal(Enumerable.Range(0, 40 * CoinsPerCall).Select(id => new CoinRush.Coin(id, -1, (short)id)), coins);
     }
 
+    [Fact]
+    public async Task A_dry_run_counts_on_what_a_running_server_may_still_write()
+    {
+        using (var store = new SqliteJournalStore(Path.Combine(_data, "world.db")))
+        {
+            WorldRecovery.Open(WorldDefinition.Of(new WithPurses()), store, this);
+
+            Assert.Contains("purses: the table has future rows", await RunAsync(ExitCodes.Failed, "--dry-run"));
+        }
+
+        Assert.Contains("KeepTable: purses", await RunAsync(0, "--dry-run"));
+    }
+
     void ITransactorOutput.Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 
     void ITransactorOutput.ReducerFailed(string reducer, Exception exception) => Assert.Fail(exception.ToString());
@@ -96,6 +109,12 @@ public sealed partial class MigrateCommandTests : ITransactorOutput, IDisposable
         await process.WaitForExitAsync();
         Assert.True(exitCode == process.ExitCode, string.Concat(output));
         return string.Concat(output).ReplaceLineEndings("\n");
+    }
+
+    private sealed partial class WithPurses : Game
+    {
+        [Table]
+        public partial record Purse([Key] int Id, int Coins);
     }
 
     private sealed partial class SmallCoins : Game

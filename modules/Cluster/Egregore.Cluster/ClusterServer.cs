@@ -11,7 +11,7 @@ namespace Egregore.Cluster;
 /// Makes the default server a node of a cluster if <see cref="ClusterOptions.Database"/> is set in the configuration
 /// section <c>Cluster</c>. Otherwise neither Orleans nor Npgsql is loaded.
 /// </summary>
-public sealed class ClusterServer : ServerModule, IServerStarter
+public sealed class ClusterServer : ServerModule, IServerStarter, IDatabaseRestorer
 {
     private const string Section = "Cluster";
 
@@ -56,6 +56,13 @@ public sealed class ClusterServer : ServerModule, IServerStarter
     }
 
     /// <inheritdoc/>
+    public Task<IReadOnlyList<string>> RestoreAsync(
+        string from,
+        string database,
+        CancellationToken cancellationToken
+    ) => ClusterRestore.RunAsync(from, database, cancellationToken);
+
+    /// <inheritdoc/>
     public override IReadOnlyList<(string Title, SchemaPlan Plan)>? PreviewMigration(
         Game game,
         CommandSettings settings,
@@ -66,7 +73,13 @@ public sealed class ClusterServer : ServerModule, IServerStarter
         return database.Length == 0
             ? null
             : ClusterDatabase.Read(database, (data, seed) =>
-                PreviewJournals(game, seed, new PgSharedStore(new RedoLog(data)), SchemaCheck.Journals(data))
+                PreviewJournals(
+                    game,
+                    seed,
+                    new PgSharedStore(new RedoLog(data)),
+                    SchemaCheck.Journals(data),
+                    SchemaCheck.IsInUse(data)
+                )
             );
     }
 }

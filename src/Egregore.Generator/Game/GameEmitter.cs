@@ -269,6 +269,10 @@ internal static partial class GameEmitter
         {
             code.Line($"{RegisterEffects}(world);");
         }
+        foreach (var name in game.Scheduled)
+        {
+            code.Line($"world.Schedules({CodeWriter.Quote(name)});");
+        }
         foreach (var name in game.RemovedTables)
         {
             code.Line($"world.RemovedTable({CodeWriter.Quote(name)});");

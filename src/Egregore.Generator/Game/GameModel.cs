@@ -47,6 +47,9 @@ internal sealed record GameModel(
 
     /// <summary>The registered names of tables that the game declares as removed.</summary>
     public ValueList<string> RemovedTables { get; init; } = new([]);
+
+    /// <summary>See <see cref="ScheduledReducers.Of"/>.</summary>
+    public ValueList<string> Scheduled { get; init; } = new([]);
 }
 
 /// <param name="Name">Its name in the schema.</param>

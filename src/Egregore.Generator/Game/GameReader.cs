@@ -159,6 +159,7 @@ internal static class GameReader
             Events = new(events),
             Effects = new(effects.Effects),
             RemovedTables = new(Names(game, "RemovedTable").Select(GameNames.Snake)),
+            Scheduled = new(ScheduledReducers.Of(game)),
         };
     }
 

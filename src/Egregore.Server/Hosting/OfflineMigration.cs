@@ -37,7 +37,7 @@ internal sealed class OfflineMigration : IDisposable
         using var shared = new SqliteSharedStore(SqliteSharedStore.FolderIn(folder), isReadOnly: true);
         var reading = new SqliteJournalOptions { Access = JournalAccess.Read };
         var journals = _worlds.Select(name => (name, (IJournalStore)new SqliteJournalStore(JournalOf(name), reading)));
-        Plans = Preview(game, seed, shared, journals);
+        Plans = Preview(game, seed, shared, journals, isInUse: isDryRun && SqliteJournalStore.IsInUse(JournalOf("")));
     }
 
     /// <summary>
@@ -50,17 +50,24 @@ internal sealed class OfflineMigration : IDisposable
         Game game,
         ulong seed,
         ISharedStore shared,
-        IEnumerable<(string World, IJournalStore Store)> journals
+        IEnumerable<(string World, IJournalStore Store)> journals,
+        bool isInUse
     )
     {
         List<(string, SchemaPlan)> plans = [];
         if (SharedSchema.IsIn(shared))
-            plans.Add(("the shared tables", SharedSchema.Preview(SharedSchema.Define(Fresh(game), seed), shared).Plan));
+        {
+            var tables = SharedSchema.Define(Fresh(game), seed);
+            plans.Add(("the shared tables", SharedSchema.Preview(tables, shared, isInUse).Plan));
+        }
+
         var definition = WorldDefinition.Of(Fresh(game), new WorldOptions { Seed = seed });
         foreach (var (world, store) in journals)
         {
+            // The main world has the schema of the version that runs, while a sleeping room may have an older one.
+            var mayGrow = isInUse && world is "";
             using (store)
-                plans.Add((TitleOf(world), WorldRecovery.Preview(definition, store)));
+                plans.Add((TitleOf(world), WorldRecovery.Preview(definition, store, isInUse: mayGrow)));
         }
 
         return plans;

@@ -12,10 +12,10 @@ namespace Egregore.Server.Hosting;
 /// <summary>Opens the journal and the world in it.</summary>
 internal static class WorldStorage
 {
-    public static IJournalStore OpenStore(ServerOptions options) =>
+    public static IJournalStore OpenStore(ServerOptions options, TimeProvider time) =>
         new SqliteJournalStore(
             options.JournalPath,
-            new SqliteJournalOptions { JournalSizeBytesMax = options.JournalBytesMax }
+            new SqliteJournalOptions { JournalSizeBytesMax = options.JournalBytesMax, Time = time }
         );
 
     /// <summary>Checks that this version can read a data folder that another server is using.</summary>

@@ -60,7 +60,7 @@ internal sealed class RoomFolders(ServerOptions options, TimeProvider time, Succ
         WriteFile(room, StateFile, JsonSerializer.SerializeToUtf8Bytes(State.Of(room)), syncs: room.IdleSinceMs == 0);
 
     protected override IJournalStore Open(StoredRoom room) =>
-        WorldStorage.OpenStore(_options with { DataFolder = Translated(() => Prepare(room)) });
+        WorldStorage.OpenStore(_options with { DataFolder = Translated(() => Prepare(room)) }, time);
 
     protected override void Erase(string name) =>
         Translated(() =>

@@ -18,6 +18,9 @@ public interface ISqlCommitter
 
     /// <summary>Whether a failover may have lost writes under that lock. It says so once.</summary>
     bool TakeLoss(Sql sql, long writeLock);
+
+    /// <summary>Whether a restore has rewound the game, but not the tables under that lock. It says so once.</summary>
+    bool TakeRewind(Sql sql, long writeLock);
 }
 
 /// <summary>SQL, and the values of its named parameters.</summary>

@@ -148,10 +148,19 @@ public sealed class SqlDatabase : IDisposable
     /// <inheritdoc cref="WriteAsync(Action{Sql})" path="/exception"/>
     public async Task WriteIfRewoundAsync(Action<Sql> write)
     {
-        if (!File.Exists(RewoundFile))
-            return;
-        await WriteAsync(write);
-        File.Delete(RewoundFile);
+        if (Committer is { } committer && _postgresLock is { } writeLock)
+        {
+            await WriteAsync(sql =>
+            {
+                if (committer.TakeRewind(sql, writeLock))
+                    write(sql);
+            });
+        }
+        else if (File.Exists(RewoundFile))
+        {
+            await WriteAsync(write);
+            File.Delete(RewoundFile);
+        }
     }
 
     /// <inheritdoc/>

@@ -171,14 +171,23 @@ public static class SqliteBackup
         return true;
     }
 
+    /// <summary>
+    /// It goes by when a group was stored, since a zone acts on another's group only after that. A world's own time may
+    /// lag, so it counts only for a group without that date.
+    /// </summary>
     private static long? FirstGroupAfter(Database database, long timeMs)
     {
         long? first = null;
-        const string Times = "SELECT number, substr(bytes, ?1, 8) FROM groups ORDER BY number DESC";
-        foreach (var row in database.Query(Times, JournalFormat.FirstTimeOffset + 1))
+        var stored = database.Version > 1 ? "at" : "0";
+        var times = $"SELECT number, {stored}, substr(bytes, ?1, 8) FROM groups ORDER BY number DESC";
+        foreach (var row in database.Query(times, JournalFormat.FirstTimeOffset + 1))
         {
-            var time = row.GetFieldValue<byte[]>(1);
-            if (time.Length == sizeof(long) && BinaryPrimitives.ReadInt64LittleEndian(time) <= timeMs)
+            long? atMs =
+                row.GetInt64(1) is > 0 and var storedMs ? storedMs
+                : row.GetFieldValue<byte[]>(2) is { Length: sizeof(long) } own
+                    ? BinaryPrimitives.ReadInt64LittleEndian(own)
+                : null;
+            if (atMs <= timeMs)
                 break;
             first = row.GetInt64(0);
         }

@@ -11,6 +11,9 @@ public sealed record SqliteJournalOptions
 
     /// <summary>Whether the journal is written or only read. Default <see cref="JournalAccess.Write"/>.</summary>
     public JournalAccess Access { get; init; }
+
+    /// <summary>The clock that dates each group, so that a restore can cut all journals at one instant.</summary>
+    internal TimeProvider? Time { get; init; }
 }
 
 /// <summary>How a journal is opened.</summary>

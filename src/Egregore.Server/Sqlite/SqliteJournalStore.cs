@@ -14,7 +14,7 @@ namespace Egregore.Server.Sqlite;
 /// </remarks>
 public sealed class SqliteJournalStore : IJournalStore
 {
-    private const string Insert = "INSERT OR REPLACE INTO groups(number, bytes) VALUES(?1, ?2)";
+    private const string Insert = "INSERT OR REPLACE INTO groups(number, at, bytes) VALUES(?1, ?2, ?3)";
     private const string DeleteFrom = "DELETE FROM groups WHERE number >= ?1";
     private const string SelectGroups = "SELECT number, bytes FROM groups WHERE number >= ?1 ORDER BY number";
     private const string InsertPart = "INSERT OR REPLACE INTO snapshot_parts(snapshot, part, bytes) VALUES(?1, ?2, ?3)";
@@ -42,7 +42,9 @@ public sealed class SqliteJournalStore : IJournalStore
             CREATE TABLE IF NOT EXISTS snapshot_parts(
               snapshot INTEGER NOT NULL, part INTEGER NOT NULL, bytes BLOB NOT NULL, UNIQUE(snapshot, part))
             """
-        )
+        ),
+        // When the group was stored, by the machine's clock; 0 if that is not known.
+        new SqlStep("ALTER TABLE groups ADD at INTEGER NOT NULL DEFAULT 0")
     );
 
     private readonly string _path;
@@ -98,7 +100,11 @@ public sealed class SqliteJournalStore : IJournalStore
                 // A failed append may have stored its group, which the server has since undone.
                 connection.Execute(DeleteFrom, group);
             }
-            connection.WriteBlob(Insert, [(long)group], bytes);
+            connection.WriteBlob(
+                Insert,
+                [(long)group, _options.Time?.GetUtcNow().ToUnixTimeMilliseconds() ?? 0],
+                bytes
+            );
             done = true;
             _uncertain = false;
             WriteLastGroup(group);
@@ -227,6 +233,20 @@ public sealed class SqliteJournalStore : IJournalStore
 
     /// <summary>The number of the last group in the database, or 0.</summary>
     internal ulong LastStoredGroup => (ulong)Connection().Scalar(SelectLast);
+
+    /// <summary>Whether a server has a journal open.</summary>
+    internal static bool IsInUse(string path)
+    {
+        try
+        {
+            File.OpenRead(path + ".lock").Dispose();
+            return false;
+        }
+        catch (IOException exception)
+        {
+            return exception is not FileNotFoundException;
+        }
+    }
 
     /// <summary>The last group that a lock file names; 0: none.</summary>
     internal static ulong ReadLastGroup(FileStream lockFile)

@@ -26,7 +26,7 @@ internal sealed class SchemaComparison(
     /// <summary>After <see cref="Run"/>: whether the plan depends on the world's rows.</summary>
     public bool NeedsRows { get; private set; }
 
-    /// <summary>Whether the stored version still runs, so that a table which is empty now may get rows.</summary>
+    /// <summary>Whether the stored version still runs, so that it may yet write rows and schedule calls.</summary>
     public bool IsInUse { get; init; }
 
     public SchemaPlan Run()
@@ -168,7 +168,12 @@ internal sealed class SchemaComparison(
         foreach (var old in stored.Reducers)
         {
             var changes = migration.CallSteps.GetValueOrDefault(old.Name);
-            if (changes is { Count: 0 } || Calls().Count(call => call.Reducer == old.Name) is not (> 0 and var calls))
+            if (changes is { Count: 0 } || old.Name == StoredSnapshotHeader.ScheduledEntry)
+            {
+                continue;
+            }
+            var calls = Calls().Count(call => call.Reducer == old.Name);
+            if (calls == 0 && !(IsInUse && stored.Schedules(old.Name)))
             {
                 continue;
             }
@@ -186,7 +191,7 @@ internal sealed class SchemaComparison(
                 {
                     RefuseCalls(old.Name, calls, change.Text);
                 }
-                else
+                else if (calls > 0)
                 {
                     Add(change.Kind, old.Name, $"{change.Text}, in {Count(calls, "scheduled call")}");
                 }
@@ -198,7 +203,9 @@ internal sealed class SchemaComparison(
         Add(
             SchemaStepKind.Refuse,
             reducer,
-            $"reducer {SchemaWording.Pascal(reducer)} has {Count(calls, "scheduled call")}, and {text}"
+            calls > 0
+                ? $"reducer {SchemaWording.Pascal(reducer)} has {Count(calls, "scheduled call")}, and {text}"
+                : $"the version that is still running schedules reducer {SchemaWording.Pascal(reducer)}, and {text}"
         );
 
     private bool HasRows(uint table) => Rows(table) > 0 || IsInUse;

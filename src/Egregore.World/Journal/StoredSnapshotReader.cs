@@ -16,12 +16,19 @@ internal sealed record StoredSnapshotHeader(
     IReadOnlyList<StoredTable> Tables
 )
 {
+    /// <summary>An entry among the reducers, whose layout lists the names of those that the rules schedule.</summary>
+    public const string ScheduledEntry = "$scheduled";
+
     public required IReadOnlyList<StoredReducer> Reducers { get; init; }
 
     public required int ZoneCells { get; init; }
 
     /// <summary>The bytes of all schemas, as stored.</summary>
     public ReadOnlyMemory<byte> Schemas { get; init; }
+
+    /// <summary>Whether the stored version's rules may schedule a reducer.</summary>
+    public bool Schedules(string reducer) =>
+        Reducers.Any(one => one.Name == ScheduledEntry && one.Schema.Layout.Split(';').Contains(reducer));
 
     /// <summary>Whether a new snapshot would record the same schemas.</summary>
     public bool Describes(WorldDefinition definition, RetainedTables retained)
@@ -74,15 +81,20 @@ internal sealed record StoredSnapshotHeader(
             part.UInt16(table.Privacy);
             WriteLayout(part, table.Schema);
         }
-        ReducerDefinition[] reducers = [.. definition.Reducers.Where(reducer => reducer.Arguments is not null)];
-        part.UInt16(reducers.Length);
-        foreach (var reducer in reducers)
+        var reducers = definition
+            .Reducers.Where(reducer => reducer.Arguments is not null)
+            .Select(reducer => new StoredReducer(reducer.Name, reducer.Arguments!))
+            .ToList();
+        if (definition.ScheduledReducers is [_, ..] names)
+            reducers.Add(new(ScheduledEntry, new TableSchema("", [], 0) { Layout = string.Join(';', names) }));
+        part.UInt16(reducers.Count);
+        foreach (var (name, arguments) in reducers)
         {
-            part.Text(reducer.Name);
-            part.Text(reducer.Arguments!.Name);
-            part.UInt64(reducer.Arguments.Hash);
-            WriteFields(part, reducer.Arguments);
-            WriteLayout(part, reducer.Arguments);
+            part.Text(name);
+            part.Text(arguments.Name);
+            part.UInt64(arguments.Hash);
+            WriteFields(part, arguments);
+            WriteLayout(part, arguments);
         }
         part.UInt32((uint)definition.ZoneCells);
         if (Array.Exists(tables, table => table.Version != 1))

@@ -61,7 +61,8 @@ public static class WorldRecovery
     /// <param name="store">The journal.</param>
     /// <param name="dropRemovedTables">Whether to delete the rows of removed tables.</param>
     /// <param name="isInUse">
-    /// Whether the stored version still runs. An empty table then counts as one with rows.
+    /// Whether the stored version still runs. An empty table then counts as one with rows, and a reducer that it
+    /// schedules as one with calls.
     /// </param>
     /// <exception cref="JournalStoreException">The store cannot be read.</exception>
     public static SchemaPlan Preview(

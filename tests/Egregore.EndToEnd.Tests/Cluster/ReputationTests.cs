@@ -116,7 +116,7 @@ public sealed class ReputationTests(Postgres postgres) : IClassFixture<Postgres>
     {
         var reputation = new ReputationService(new ServerOptions());
         var log = NullLogger<ReputationSharer>.Instance;
-        return new Node(reputation, new ReputationSharer(reputation, _data, log));
+        return new Node(reputation, new ReputationSharer(reputation, new Failovers.RedoLog(_data), log));
     }
 
     private sealed record Node(ReputationService Reputation, ReputationSharer Sharer);

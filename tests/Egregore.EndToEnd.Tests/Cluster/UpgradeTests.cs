@@ -78,7 +78,7 @@ public sealed class UpgradeTests(ITestOutputHelper output)
             (string)System.Text.Json.Nodes.JsonNode.Parse(await http.GetStringAsync($"/where/{world}"))!["node"]!;
     }
 
-    private static async Task BackUpAndRestoreAsync(NpgsqlConnectionStringBuilder database)
+    internal static async Task BackUpAndRestoreAsync(NpgsqlConnectionStringBuilder database)
     {
         var folder = Directory.CreateTempSubdirectory("egregore-dump-");
         using var shell = Process.Start(

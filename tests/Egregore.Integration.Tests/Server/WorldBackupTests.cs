@@ -128,6 +128,33 @@ public sealed class WorldBackupTests
     }
 
     [Fact]
+    public void A_zone_whose_time_lags_is_cut_at_the_same_instant_as_the_others()
+    {
+        using var folder = new TestFolder();
+        var time = new ManualTime();
+        using SqliteJournalStore main = Open("data"),
+            zone = Open("data/rooms/z-1-0");
+        GameRun from = new(new MarkGame(), main),
+            to = new(new MarkGame(), zone);
+        from.Transactor.Tick(time.GetUtcNow().ToUnixTimeMilliseconds() + 1_000);
+        var until = time.GetUtcNow();
+
+        // A player leaves the main world after that instant, and arrives in a zone whose time is still before it.
+        time.Advance(TimeSpan.FromSeconds(1));
+        from.Join(new PeerId(1, 1));
+        to.Join(new PeerId(1, 1));
+        WorldBackup.Copy(Path.Combine(folder.Path, "data"), Path.Combine(folder.Path, "cut"), until);
+
+        using SqliteJournalStore left = Open("cut"),
+            arrived = Open("cut/rooms/z-1-0");
+        Assert.Equal(left.ReadGroups(1).Count(), arrived.ReadGroups(1).Count());
+        Assert.True(arrived.ReadGroups(1).Count() < zone.ReadGroups(1).Count());
+
+        SqliteJournalStore Open(string world) =>
+            new(Path.Combine(folder.Path, world, "world.db"), new() { Time = time });
+    }
+
+    [Fact]
     public async Task Damaged_journals_are_named_and_do_not_keep_the_others_from_being_copied()
     {
         using var folder = new TestFolder();

@@ -22,7 +22,7 @@ namespace Egregore.Storage.Tests;
 /// <summary>
 /// <c>cluster-0.1.0.zip</c> has the <c>pg_dump</c> of a cluster of <see cref="Homestead"/>, the key of its player Ada,
 /// and a room that the operator has saved as a file. <c>cluster-10.zip</c> has that database after a node of version 10
-/// has run on it.
+/// has run on it, and <c>cluster-11.zip</c> after the next step.
 /// </summary>
 [Trait("Suite", "Full")]
 public sealed class StoredClusterTests : IDisposable
@@ -44,6 +44,7 @@ public sealed class StoredClusterTests : IDisposable
     [Theory]
     [InlineData("cluster-0.1.0.zip")]
     [InlineData("cluster-10.zip")]
+    [InlineData("cluster-11.zip")]
     public async Task A_stored_database_opens_whole(string zip)
     {
         using var dump = new Fixture(zip);

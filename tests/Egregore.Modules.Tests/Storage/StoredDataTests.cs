@@ -77,6 +77,23 @@ public sealed class StoredDataTests : IDisposable
         Assert.Equal([3ul, 1ul, 2ul], top.Select(one => one.Row.Farmer.Low));
     }
 
+    /// <summary>
+    /// <c>journal-2.zip</c> has the main world after one more note, two days later, with dated groups.
+    /// </summary>
+    [Theory]
+    [InlineData(12, 2)]
+    [InlineData(72, 3)]
+    public async Task A_journal_with_old_and_dated_groups_opens_and_can_be_cut(int hours, int notes)
+    {
+        File.Delete($"{Data}/world.db.lock");
+        ZipFile.ExtractToDirectory(Fixture("journal-2.zip"), Data, overwriteFiles: true);
+
+        Assert.True(SqliteBackup.Rewind($"{Data}/world.db", Written.AddHours(24 + hours)));
+
+        await using var server = await StartAsync();
+        Assert.Equal(notes, (await server.Services.GetRequiredService<EgregoreWorlds>().RowsAsync<Diary>()).Count);
+    }
+
     [Fact]
     public async Task Accounts_the_ledger_and_sanctions_have_their_records()
     {

@@ -121,6 +121,25 @@ public sealed class NewMemberTests : IDisposable
         Assert.Equal("reducer give", next.FindMismatch(new GameLayouts(_first.Db.Definition).Bytes.Span));
     }
 
+    [Fact]
+    public void A_reducer_that_a_running_version_schedules_has_to_stay_for_one_more_deploy()
+    {
+        const string Timer = "[Reducer(Internal = true)] private void Ring(ReducerContext ctx) { }";
+        const string Start = "[Reducer] private void Wind(ReducerContext ctx) => ctx.Schedule(Calls.Ring(), 1);";
+        using var store = new SqliteJournalStore(Path.Combine(_folder.FullName, "bell.db"));
+
+        WorldRecovery.Open(Define(Timer + Start), store);
+        Assert.False(WorldRecovery.Preview(Define(""), store).IsRefused);
+        var step = Assert.Single(WorldRecovery.Preview(Define(""), store, isInUse: true).Steps);
+        Assert.StartsWith("the version that is still running schedules reducer Ring", step.Text);
+
+        WorldRecovery.Open(Define(Timer), store);
+        Assert.False(WorldRecovery.Preview(Define(""), store, isInUse: true).IsRefused);
+
+        static WorldDefinition Define(string members) =>
+            WorldDefinition.Of(GameCompilation.Load($"public partial class G : Game {{ {members} }}"));
+    }
+
     private static Game With(string place, string code)
     {
         var source = Source.Replace($"/*{place}*/", code, StringComparison.Ordinal);

@@ -52,6 +52,9 @@ internal sealed class RedoLog(NpgsqlDataSource data) : ISqlCommitter
     /// <summary>Names this process in its receipts.</summary>
     public Guid Writer { get; } = Guid.NewGuid();
 
+    /// <summary>Changes each time that the nodes have agreed on a database server.</summary>
+    public int Server { get; private set; }
+
     /// <summary>The lowest number whose receipt is still needed.</summary>
     public long FirstNeeded
     {
@@ -154,7 +157,10 @@ internal sealed class RedoLog(NpgsqlDataSource data) : ISqlCommitter
     public void Resume()
     {
         lock (_gate)
+        {
             _fence = Interlocked.Read(ref _numbers);
+            Server++;
+        }
     }
 
     // A module's writes depend on each other in ways that only it knows, so each needs all those before it.
@@ -177,6 +183,15 @@ internal sealed class RedoLog(NpgsqlDataSource data) : ISqlCommitter
 
     public bool TakeLoss(Sql sql, long writeLock) =>
         sql.Run($"UPDATE redo_module SET is_behind = false WHERE write_lock = {writeLock} AND is_behind") > 0;
+
+    public bool TakeRewind(Sql sql, long writeLock) =>
+        sql.Run(
+            $"""
+            INSERT INTO redo_module AS m (write_lock, writes, restores)
+            SELECT {writeLock}, 0, restores FROM egregore WHERE restores > 0
+            ON CONFLICT (write_lock) DO UPDATE SET restores = excluded.restores WHERE m.restores < excluded.restores
+            """
+        ) > 0;
 
     private static bool HasReceipt(Change change) => change.Kind != ChangeKind.Copy;
 }

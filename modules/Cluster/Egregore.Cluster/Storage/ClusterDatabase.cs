@@ -21,7 +21,8 @@ internal static class ClusterDatabase
     private static readonly SqlSteps Steps = new(
         First: 9,
         new SqlStep(SqlStep.Embedded(typeof(ClusterDatabase), "schema.sql")),
-        new SqlStep(SqlStep.Embedded(typeof(ClusterDatabase), "schema-10.sql"))
+        new SqlStep(SqlStep.Embedded(typeof(ClusterDatabase), "schema-10.sql")),
+        new SqlStep(SqlStep.Embedded(typeof(ClusterDatabase), "schema-11.sql"))
     );
 
     /// <summary>Connects, and creates or upgrades the tables.</summary>

@@ -19,6 +19,11 @@ internal sealed class SchemaCheck(WorldDefinition definition, NpgsqlDataSource d
         )
         select (world == HostedWorlds.Main ? "" : world, (IJournalStore)PgJournalStore.OpenToRead(data, world));
 
+    /// <summary>Whether a node is running. In Orleans' <c>SiloStatus</c>, 3 is active.</summary>
+    public static bool IsInUse(NpgsqlDataSource data) =>
+        data.Query<int>("SELECT 1 FROM cluster_silo WHERE status = 3 AND alive > now() - interval '1 minute'")
+            is not [];
+
     /// <summary>Compares the game with the main world and with the worlds that were opened last.</summary>
     /// <exception cref="SchemaRefusedException">The game cannot read one of them.</exception>
     public async Task RunAsync(CancellationToken cancel)
@@ -27,9 +32,7 @@ internal sealed class SchemaCheck(WorldDefinition definition, NpgsqlDataSource d
             SELECT name FROM world WHERE epoch > 0 AND name NOT LIKE 'm-%'
             ORDER BY name = @Main DESC, taken DESC LIMIT 4
             """;
-        // In Orleans' SiloStatus, 3 is active.
-        const string Running = "SELECT 1 FROM cluster_silo WHERE status = 3 AND alive > now() - interval '1 minute'";
-        var isInUse = await data.QueryAsync<int>(Running, null, cancel) is not [];
+        var isInUse = IsInUse(data);
         foreach (var world in await data.QueryAsync<string>(Samples, new { HostedWorlds.Main }, cancel))
         {
             using var store = PgJournalStore.OpenToRead(data, world);
