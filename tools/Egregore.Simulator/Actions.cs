@@ -35,6 +35,7 @@ internal static class Actions
             Fault(1, "stop and start", turn => turn.Machine.Restart(kill: false, turn.Number(0, 4))),
             Fault(1, "deploy", turn => turn.Machine.Restart(turn.Flip(), downSeconds: 1, isDeploy: true)),
             Fault(1, "damage a journal", turn => turn.Machine.Damage(turn.Random)),
+            Fault(1, "fall back to a standby", turn => turn.Machine.FallBack(turn.Random)),
             Fault(
                 3,
                 "stay down for",
@@ -91,6 +92,8 @@ internal static class Actions
         [
             Fault(2, "operator: call", turn => turn.Operator.Call(turn.Room(), repeatMs: turn.Number(0, 3_000))),
             Fault(1, "operator: end a room", turn => turn.Operator.EndRoom(turn.Room()), Features.Months),
+            Fault(3, "operator: back up", turn => turn.Stage.BackUp(), Features.Backups),
+            Fault(2, "operator: restore", turn => turn.Stage.Restore(), Features.Backups),
             Fault(1, "operator: dry run", turn => turn.Operator.PreviewOtherRelease()),
             Fault(1, "operator: ban or mute", turn =>
                 turn.Operator.Sanction(turn.Player(), turn.Flip(), turn.Number(0, 2))
@@ -158,6 +161,11 @@ internal static class Actions
             Call(4, (turn, token) => Economy.Calls.Dig(token, turn.TokenOf("bury"))),
             Call(2, (turn, token) => Economy.Calls.Survey(token, turn.Place(), turn.Place())),
             Call(5, (turn, token) => Timers.Calls.Lend(token, turn.Number(1, 30), turn.Number(0, 6_000))),
+            Call(
+                3,
+                (turn, token) => Timers.Calls.Bequeath(token, turn.Number(1, 30), turn.Number(0, 6_000)),
+                Features.Zones
+            ),
             Call(2, (turn, token) => Timers.Calls.Withdraw(token, turn.TokenOf("lend"))),
             Call(3, (turn, token) => Timers.Calls.Plant(token, turn.Place(), turn.Number(0, 6_000))),
             Call(1, (turn, token) => Mischief.Calls.Fail(token, turn.Flip())),

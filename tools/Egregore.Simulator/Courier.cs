@@ -21,7 +21,8 @@ internal sealed class Courier(ulong seed, Ledger ledger, RunLog log) : IServiceP
         log.Count("attempts of effects");
         // An effect starts only when its transaction is durable.
         ledger.Observe(token);
-        if (!_keys.TryAdd(token, ctx.IdempotencyKey) && _keys[token] != ctx.IdempotencyKey)
+        var hasOtherKey = !_keys.TryAdd(token, ctx.IdempotencyKey) && _keys[token] != ctx.IdempotencyKey;
+        if (hasOtherKey && !ledger.IsForgotten(token))
             log.Fail(new(Property.Durability, "an effect has two idempotency keys", $"#{token}"));
         if (!_random.Chance(FailuresPercent, 100))
             return Task.FromResult(token);

@@ -68,6 +68,9 @@ internal enum Features : long
 
     /// <summary>Days pass. Rooms hold stakes and long timers, and they sleep, expire or are ended.</summary>
     Months = 1L << 35,
+
+    /// <summary>The operator makes backups, and returns the game to them.</summary>
+    Backups = 1L << 36,
 }
 
 /// <summary>Which features a game can combine.</summary>
@@ -87,7 +90,7 @@ internal static class Matrix
                         Features.Rollback or Features.ControlledRows or Features.ClickToMove => 30,
                         Features.Physics or Features.Npcs or Features.TightBudgets or Features.LargeRooms => 25,
                         Features.Effects or Features.Accounts or Features.WorldModules => 30,
-                        Features.Migrations or Features.Crowds or Features.PublicServer => 20,
+                        Features.Migrations or Features.Crowds or Features.PublicServer or Features.Backups => 20,
                         _ => 50,
                     }
                 )
@@ -118,6 +121,7 @@ internal static class Matrix
         (Features.AutoKeys, Features.None, Features.Zones),
         (Features.Crowds, Features.Motion, Features.Rollback),
         (Features.Regions, Features.SharedTables, Features.None),
+        (Features.Backups, Features.None, Features.Regions),
         (Features.Months, Features.Rooms | Features.SharedTables, Features.None),
         (Features.Npcs, Features.Motion, Features.ControlledRows | Features.ClickToMove),
     ];

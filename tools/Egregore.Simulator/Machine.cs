@@ -131,19 +131,32 @@ internal sealed class Machine
         var bytes = groups is [] ? new byte[1] : MemoryMarshal.AsMemory(random.Pick(groups).Bytes);
         var at = random.Next(bytes.Length);
         bytes.Span[at] ^= 1;
-        try
-        {
-            World.StartServer();
-            World.World(name);
-        }
-        catch (JournalStoreException e) when (e.Loss is not null)
-        {
-            _log.Count("worlds closed by damage");
-        }
+        StartWithLoss(name, repair: () => bytes.Span[at] ^= 1);
+    }
 
-        bytes.Span[at] ^= 1;
-        if (World.Server is null)
-            World.StartServer();
+    /// <summary>
+    /// The database falls back to a standby that lacks a world's last groups, and no node has them. If that world stays
+    /// closed, as it must, the operator brings the groups back.
+    /// </summary>
+    public void FallBack(DeterministicRandom random)
+    {
+        World.StopServer(kill: true);
+        RepairDisk();
+        var name = random.Pick(World.Stored);
+        var journal = World.Journal(name);
+        var whole = new JournalCopy(journal);
+        whole.WriteTo(journal, lostGroups: random.Next(1, 6));
+        journal.MayBeBehind = true;
+        StartWithLoss(name, repair: () => whole.WriteTo(journal));
+    }
+
+    public void Restore(Backup backup)
+    {
+        World.StopServer(kill: true);
+        RepairDisk();
+        backup.Restore();
+        _requestedSnapshots.Clear();
+        World.StartServer();
         OnStarted();
     }
 
@@ -199,6 +212,25 @@ internal sealed class Machine
                 ChatBytesPerSecond = 4_096,
             }
             : options;
+    }
+
+    /// <summary>If the world opens all the same, the checkers find what it has lost.</summary>
+    private void StartWithLoss(string name, Action repair)
+    {
+        try
+        {
+            World.StartServer();
+            World.World(name);
+        }
+        catch (JournalStoreException e) when (e.Loss is not null)
+        {
+            _log.Count("worlds closed by a loss");
+            repair();
+        }
+
+        if (World.Server is null)
+            World.StartServer();
+        OnStarted();
     }
 
     private void CountStart()

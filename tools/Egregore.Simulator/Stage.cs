@@ -14,6 +14,8 @@ internal sealed class Stage
     private const int ExtraCount = 17;
     private const string HostileAddress = "198.19.0.1";
 
+    private (Backup Data, long[] Calls, int EndedRooms)? _backup;
+
     public Stage(ulong seed, Features features, RunLog log)
     {
         Features = features;
@@ -95,6 +97,19 @@ internal sealed class Stage
         foreach (var device in HostileDevices)
             device.Break();
         World.Skip(time);
+    }
+
+    public void BackUp() => _backup = (new Backup(World), Ledger.Acknowledged, EndedRooms.All.Count);
+
+    /// <summary>Returns the game to the last backup, while its players stay and reconnect.</summary>
+    public void Restore()
+    {
+        if (_backup is not var (data, calls, endedRooms))
+            return;
+        Log.Count("restores");
+        Ledger.ForgetAllBut(calls);
+        EndedRooms.All.RemoveRange(endedRooms, EndedRooms.All.Count - endedRooms);
+        Machine.Restore(data);
     }
 
     /// <summary>Repairs the machine and all lines. Attackers go away, and players stand still.</summary>

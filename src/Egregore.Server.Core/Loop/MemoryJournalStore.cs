@@ -13,6 +13,8 @@ internal sealed class MemoryJournalStore(Func<bool> isFull, Action<Action> perfo
 
     public long SizeBytes => _groups.Values.Sum(group => (long)group.Length);
 
+    public bool MayBeBehind { get; set; }
+
     public void Append(ulong group, ReadOnlySpan<byte> bytes)
     {
         var copy = Write(bytes);
@@ -46,6 +48,7 @@ internal sealed class MemoryJournalStore(Func<bool> isFull, Action<Action> perfo
         _groups.Clear();
         _parts.Clear();
         _complete.Clear();
+        MayBeBehind = false;
         return "(a journal in memory keeps no copy)";
     }
 

@@ -23,6 +23,24 @@ internal sealed class Ledger(RunLog log)
         Refused,
     }
 
+    /// <summary>The tokens of the calls that have to be in a backup that is made now.</summary>
+    public long[] Acknowledged =>
+        [.. _entries.Values.Where(entry => entry.Outcome == Outcome.Acknowledged).Select(entry => entry.Token)];
+
+    /// <summary>
+    /// After a restore, each other call may have run or not, whatever its caller hears. But only once.
+    /// </summary>
+    public void ForgetAllBut(long[] tokens)
+    {
+        foreach (var entry in _entries.Values.ExceptBy(tokens, entry => entry.Token))
+        {
+            entry.Outcome = Outcome.Unknown;
+            entry.IsForgotten = true;
+        }
+    }
+
+    public bool IsForgotten(long token) => _entries.GetValueOrDefault(token)?.IsForgotten == true;
+
     public long NewToken() => ++_lastToken;
 
     public Entry Add(long token, string reducer, string room, string text) =>
@@ -126,6 +144,8 @@ internal sealed class Ledger(RunLog log)
 
     private void Record(Entry entry, Outcome outcome)
     {
+        if (entry.IsForgotten)
+            return;
         if (entry.Outcome != Outcome.Unknown && entry.Outcome != outcome)
             log.Fail(new(Property.Durability, "a player has seen the effect of a refused call", $"{entry}"));
         entry.Outcome = outcome;
@@ -141,6 +161,8 @@ internal sealed class Ledger(RunLog log)
         public string Room => room;
 
         public Outcome Outcome { get; set; }
+
+        public bool IsForgotten { get; set; }
 
         public string Answer { get; set; } = "none";
 

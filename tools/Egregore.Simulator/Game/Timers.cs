@@ -47,10 +47,27 @@ internal sealed partial class Timers : GameSystem
     private static void Repay(ReducerContext ctx, PeerId player, long token) =>
         Economy.Pay(player, Close(token, player));
 
+    /// <summary>Its timer stays in this zone, and has to find the player by itself.</summary>
+    [Reducer]
+    private static void Bequeath(ReducerContext ctx, long token, int coins, int delayMs)
+    {
+        var timer = ctx.Schedule(Calls.Inherit(ctx.Sender, token), ctx.WorldTimeMs + delayMs, CallHome.Zone);
+        Economy.Record(ctx, token);
+        Economy.Pay(ctx.Sender, -coins);
+        Deposits.Insert(new Deposit(token, ctx.Sender, coins, timer.AtMs, Number: 0, Runs: 0));
+    }
+
+    [Reducer(Internal = true)]
+    private static void Inherit(ReducerContext ctx, PeerId player, long token)
+    {
+        Economy.Pay(player, 0);
+        Repay(ctx, player, token);
+    }
+
     [Reducer]
     private static void Withdraw(ReducerContext ctx, long token, long depositToken)
     {
-        if (Deposits.Find(depositToken) is not { Runs: 0 } deposit || deposit.Player != ctx.Sender)
+        if (Deposits.Find(depositToken) is not { Runs: 0, Number: not 0 } deposit || deposit.Player != ctx.Sender)
             throw ctx.Reject("You have no such deposit.");
         Economy.Record(ctx, token);
         ctx.Cancel(new ScheduledId(deposit.AtMs, deposit.Number));
