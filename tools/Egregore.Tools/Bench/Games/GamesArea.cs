@@ -13,13 +13,15 @@ public sealed class GamesArea : IBenchArea
         MatchRound.RunAsync,
         RankCost.RunAsync,
         BudgetCost.RunAsync,
+        SkipCost.RunAsync,
     ];
 
     /// <inheritdoc/>
     public string Name => "games";
 
     /// <inheritdoc/>
-    public AreaHelp Help => new("hidden rows, matchmaking, leaderboards and step budgets", "nothing", Seconds: 60);
+    public AreaHelp Help =>
+        new("hidden rows, matchmaking, leaderboards, step budgets and skipped time", "nothing", Seconds: 60);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
