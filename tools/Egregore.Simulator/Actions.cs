@@ -226,6 +226,11 @@ internal static class Actions
                 (turn, token) => Seasons.Calls.Climb(token, turn.Number(2, 6), Delay(turn), turn.Flip()),
                 Features.Months
             ),
+            Call(
+                6,
+                (turn, token) => Seasons.Calls.Soar(token, turn.Number(4, 10), turn.Number(1_000, 60_000)),
+                Features.Months
+            ),
             Call(3, (turn, token) => Seasons.Calls.Appoint(token, Delay(turn)), Features.Months),
             Call(2, (_, token) => Robots.Calls.Hire(token), Features.Bots),
             Call(2, (turn, token) => Robots.Calls.Fire(token, turn.Player()), Features.Bots),

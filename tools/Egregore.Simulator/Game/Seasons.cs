@@ -31,6 +31,8 @@ internal sealed partial class Seasons : GameSystem
     protected override void OnRoomEnd(ReducerContext ctx, RoomEnd end)
     {
         Farewells.Put(new Farewell(0, (Farewells.Find(0)?.Runs ?? 0) + 1));
+        // Only an operator ends a room before the calls that were pending when it closed.
+        Invariant.Check(end.Reason == RoomEndReason.Operator || Bells.Count == 0);
         foreach (var call in end.Calls)
             call.Run(ctx);
         foreach (var wager in Wagers.Rows)
@@ -72,6 +74,16 @@ internal sealed partial class Seasons : GameSystem
             var call = Calls.Rung(ctx.Sender, token, rung, isChain ? stepMs : 0);
             ctx.Schedule(call, ctx.WorldTimeMs + ((rung + 1) * stepMs));
         }
+    }
+
+    /// <summary>Each rung waits twice as long as the one before, so that it has timers of every magnitude.</summary>
+    [Reducer]
+    private static void Soar(ReducerContext ctx, long token, int rungs, int firstMs)
+    {
+        Economy.Record(ctx, token);
+        Ladders.Insert(new Ladder(token, ctx.Sender, rungs, Next: 0));
+        for (var rung = 0; rung < rungs; rung++)
+            ctx.Schedule(Calls.Rung(ctx.Sender, token, rung, 0), ctx.WorldTimeMs + ((long)firstMs << rung));
     }
 
     [Reducer(Internal = true)]
