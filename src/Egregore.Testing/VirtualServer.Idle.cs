@@ -24,6 +24,6 @@ internal sealed partial class VirtualServer
             .Concat(held.Select(room => (long?)nowMs + Math.Max(AwakeStepMsMin, nowMs - QuietSinceMs(room))))
             .Min();
 
-        static long QuietSinceMs(Room room) => Math.Max(room.WokeMs, room.World!.Status.VisitedMs);
+        static long QuietSinceMs(HostedRoom room) => Math.Max(room.WokeMs, room.World!.Status.VisitedMs);
     }
 }

@@ -52,7 +52,7 @@ public sealed class LayerTests
 
     [Theory]
     [InlineData("Egregore.Server.Core", "WorldAuthority", "Faults.WorldSupervisor Lifecycle")]
-    [InlineData("Egregore.Server.Core", "WorldParts", "WorldAuthority Faults.WorldSupervisor Lifecycle.Room")]
+    [InlineData("Egregore.Server.Core", "WorldParts", "WorldAuthority Faults.WorldSupervisor Lifecycle.HostedRoom")]
     [InlineData("Egregore.Server.Core", "Movement.MotionParts", "WorldParts WorldAuthority")]
     [InlineData("Egregore.Server", "Routes", "EgregoreServer EgregoreServices")]
     public void Only_the_composition_root_uses_the_top_layer(string project, string top, string roots)

@@ -28,13 +28,13 @@ internal sealed partial class RoomLife(
     private const int WarnEveryMs = 3_600_000;
 
     private readonly Lock _gate = new();
-    private readonly SortedDictionary<string, Room> _rooms = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, HostedRoom> _rooms = new(StringComparer.Ordinal);
     private readonly RoomQuota _quota = new(store, options, time);
     private bool _haveTimersToWait;
     private long _quietUntilMs;
 
     /// <summary>The rooms that this process has, by name. Some may have just fallen asleep.</summary>
-    public Room[] Rooms
+    public HostedRoom[] Rooms
     {
         get
         {
@@ -56,7 +56,7 @@ internal sealed partial class RoomLife(
         };
 
     /// <summary>A room that this process has; null if it sleeps, or does not exist.</summary>
-    public Room? Find(string name)
+    public HostedRoom? Find(string name)
     {
         lock (_gate)
             return _rooms.GetValueOrDefault(name);
@@ -77,7 +77,7 @@ internal sealed partial class RoomLife(
     }
 
     /// <summary>Runs a room or a zone here, and creates it if necessary.</summary>
-    /// <inheritdoc cref="Room.Wake" path="/exception"/>
+    /// <inheritdoc cref="HostedRoom.Wake" path="/exception"/>
     public void Wake(string name)
     {
         var room = Hold(name);
@@ -132,7 +132,7 @@ internal sealed partial class RoomLife(
         }
     }
 
-    private static RoomRefusal TryWake(Room room)
+    private static RoomRefusal TryWake(HostedRoom room)
     {
         try
         {
@@ -164,18 +164,18 @@ internal sealed partial class RoomLife(
         }
     }
 
-    private Room Hold(string name)
+    private HostedRoom Hold(string name)
     {
         lock (_gate)
         {
             if (!_rooms.TryGetValue(name, out var room))
-                _rooms[name] = room = new Room(name, host, store, _quota, options, time);
+                _rooms[name] = room = new HostedRoom(name, host, store, _quota, options, time);
             room.Hold();
             return room;
         }
     }
 
-    private void Forget(Room room, long nowMs)
+    private void Forget(HostedRoom room, long nowMs)
     {
         lock (_gate)
         {
@@ -212,7 +212,7 @@ internal sealed partial class RoomLife(
 }
 
 /// <summary>A client's stay in a room, which keeps the room awake.</summary>
-internal sealed class RoomVisit(Room room, WorldAuthority world) : IDisposable
+internal sealed class RoomVisit(HostedRoom room, WorldAuthority world) : IDisposable
 {
     /// <summary>The room's world when the visit began.</summary>
     public WorldAuthority World => world;

@@ -142,7 +142,7 @@ internal sealed partial class GameRooms(
     /// <summary>The seats of a room that runs; otherwise null.</summary>
     public Occupancy? SeatsOf(string name) => _life.Find(name)?.Seats;
 
-    /// <inheritdoc cref="Room.Visit"/>
+    /// <inheritdoc cref="HostedRoom.Visit"/>
     public WorldAuthority? Visit(string name) => _life.Find(name)?.Visit();
 
     /// <summary>Whether a room's world runs or restarts.</summary>

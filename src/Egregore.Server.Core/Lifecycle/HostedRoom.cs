@@ -12,7 +12,7 @@ namespace Egregore.Server.Core.Lifecycle;
 /// A room is never deleted in its sleep. It wakes when it expires, and its own world then closes and ends it; see
 /// <see cref="RoomEnding"/>. Its record says that it runs before its world can write, so a crash cannot hide a timer.
 /// </remarks>
-internal sealed partial class Room(
+internal sealed partial class HostedRoom(
     string name,
     IRoomHost host,
     IRoomStore store,
