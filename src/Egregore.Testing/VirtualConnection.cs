@@ -88,6 +88,7 @@ internal sealed class VirtualConnection : MemoryConnection
 
     protected override void TransmitDatagram(ReadOnlySpan<byte> datagram)
     {
+        Invariant.Check(datagram.Length <= ProtocolLimits.DatagramBytesMax);
         var message = datagram.ToArray();
         var bytes = SackBytes + TestTraffic.OverDataChannel(message.Length);
         Traffic.FromServerBytes += bytes;

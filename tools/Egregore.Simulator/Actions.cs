@@ -220,6 +220,7 @@ internal static class Actions
             Call(3, (turn, token) => Bank.Calls.Boast(token, turn.Number(-5, 5)), Features.SharedTables),
             Call(3, (turn, token) => Referee.Calls.Rule(token, turn.Number(0, 11)), Features.Rooms),
             Call(8, (turn, token) => Seasons.Calls.Wage(token, turn.Number(1, 30)), Features.Months),
+            Call(2, (_, token) => Seasons.Calls.Adjourn(token), Features.Months),
             Call(3, (turn, token) => Seasons.Calls.Preserve(token, turn.Number(0, 3) > 0), Features.Months),
             Call(
                 8,

@@ -84,6 +84,8 @@ internal sealed class Stage
             device.Draw();
         }
 
+        foreach (var world in World.Server?.Running ?? [])
+            Log.Fail(SessionChecker.CheckRunning(world));
         CountCrossings();
     }
 

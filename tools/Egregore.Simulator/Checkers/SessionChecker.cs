@@ -1,4 +1,5 @@
 using Egregore.Server.Core;
+using Egregore.Server.Core.Lifecycle;
 
 namespace Egregore.Simulator.Checkers;
 
@@ -27,6 +28,18 @@ internal static class SessionChecker
             .Where(one => one.Row.Runs > 1)
             .Select(one => new Failure(Property.Durability, "a match has ended twice", $"'{one.World}'"))
             .FirstOrDefault();
+    }
+
+    /// <summary>What holds at any moment, also during faults.</summary>
+    public static Failure? CheckRunning(WorldAuthority world)
+    {
+        var problem =
+            world.Sessions.All.Any(session => session is { IsSpectator: true, IsOpen: true, DetachedMs: not 0 })
+                ? "a spectator keeps its place without a connection"
+            : Rooms.LockOf(world.Transactor.Db) == RoomLock.Filled && !RoomNames.IsForMatch(world.Name)
+                ? "a room that is no match has locked itself"
+            : null;
+        return problem is null ? null : new(Property.Refusal, problem, $"'{world.Name}'");
     }
 
     private static PeerId IdOf(KeptBot bot) => Presence.IdOf(bot.Id);

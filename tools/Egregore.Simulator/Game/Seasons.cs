@@ -62,6 +62,13 @@ internal sealed partial class Seasons : GameSystem
         ctx.KeepRoom(keeps);
     }
 
+    [Reducer]
+    private static void Adjourn(ReducerContext ctx, long token)
+    {
+        Economy.Record(ctx, token);
+        ctx.CloseRoom(Mischief.Reason);
+    }
+
     /// <summary>Schedules all rungs at once, or as a chain in which each schedules the next.</summary>
     [Reducer]
     private static void Climb(ReducerContext ctx, long token, int rungs, long stepMs, bool isChain)
