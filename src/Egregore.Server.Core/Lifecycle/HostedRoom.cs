@@ -136,10 +136,12 @@ internal sealed partial class HostedRoom(
             {
                 _journal?.Dispose();
                 _journal = null;
-                var problem = $"it cannot be opened: {e.Message}";
+                // The message of a loss ends with a command, which needs the room's name.
+                var why = e is JournalStoreException { Loss: not null } ? $"{e.Message} {name}" : e.Message;
+                var problem = $"it cannot be opened: {why}";
                 var isBug = e is not (JournalStoreException or SchemaRefusedException or EgregoreEnvironmentException);
                 if (found.Problem != problem)
-                    LogUnavailable(host.LogOf(name), e.Message, isBug ? e : null);
+                    LogUnavailable(host.LogOf(name), why, isBug ? e : null);
                 StoreProblem(problem, nowMs);
                 throw;
             }

@@ -318,7 +318,8 @@ public sealed class SqliteJournalStore : IJournalStore
             _connection = SqliteSalvage.TryOpen(_path, _path + ".salvage", CreateFresh);
             if (_connection is null)
             {
-                throw;
+                var message = $"{exception.Message}, and no part of it can be read. Restore a backup";
+                throw new JournalStoreException(message, damaged: true, full: false, exception);
             }
             _salvaged = exception.Message;
         }

@@ -32,6 +32,7 @@ public sealed class ClosedWorldTests
         var closed = Assert.Single(await ClosedAsync(server));
         Assert.Equal(room ?? "(main)", closed.Room);
         Assert.Contains("So 4 transactions are missing", closed.Problem, StringComparison.Ordinal);
+        Assert.EndsWith($"egregore accept-loss {room}".TrimEnd(), closed.Problem, StringComparison.Ordinal);
         using var health = await server.Http.GetAsync(new Uri("/health", UriKind.Relative));
         var report = (await health.Content.ReadFromJsonAsync<HealthResponse>())!;
         Assert.Equal(room is null ? HttpStatusCode.ServiceUnavailable : HttpStatusCode.OK, health.StatusCode);

@@ -1,9 +1,11 @@
 using System.Net.Http.Json;
 using Egregore.Markets;
 using Egregore.Server.Core.Sessions;
+using Egregore.Server.Core.Shared;
 using Egregore.Server.Internal;
 using Egregore.Server.Operations;
 using Egregore.Server.Rooms;
+using Egregore.Server.Sqlite;
 using Egregore.Server.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -65,10 +67,14 @@ public sealed class RestoreTests : IDisposable
         Assert.Equal(new(70, 0, 30, 0), await server.Worlds.CallAsync(Market.Calls.Audit(), "table"));
     }
 
-    [Fact]
-    public async Task A_restore_is_refused_if_such_a_room_is_gone_for_good()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_restore_is_refused_if_such_a_room_is_gone_for_good(bool isStakeForgotten)
     {
         var staked = await StakePayAndEndAsync();
+        if (isStakeForgotten)
+            PruneLogUpToStake();
         Directory.Delete(Path.Combine(Data, EndedRoomFolders.FolderName), recursive: true);
 
         var refusal = Assert.Throws<EgregoreEnvironmentException>(() => WorldRestore.Run(Data, Data, staked));
@@ -103,6 +109,21 @@ public sealed class RestoreTests : IDisposable
     private static SanctionStore Sanctions(TestServer server) =>
         server.Server.Services.GetRequiredService<SanctionStore>();
 
+    /// <summary>As after a migration, the shared tables' log then begins after the stake.</summary>
+    private void PruneLogUpToStake()
+    {
+        var folder = SqliteSharedStore.FolderIn(Data);
+        long kept;
+        using (var store = new SqliteSharedStore(folder))
+        {
+            var log = store.Exchange(new SharedRequest([]) { Position = 0 }).Log;
+            kept = log.Last(record => ChangeLog.Read(record).Worlds.Any(world => world.Name == "")).Position;
+        }
+
+        using var file = new Sqlite.Database(Path.Combine(folder, SqliteSharedStore.FileName), readOnly: false);
+        file.Execute("DELETE FROM log WHERE start < ?1", kept);
+    }
+
     private Task<TestServer> StartAsync() => TestServer.StartAsync(folder: Data, game: new Market());
 
     /// <summary>Returns a time at which the room holds 30 coins of a wallet.</summary>
@@ -113,6 +134,8 @@ public sealed class RestoreTests : IDisposable
         await using (var ada = await TestClient.JoinAsync(server, path: "/ws/table"))
             player = ada.Key.Id;
         await server.Worlds.CallAsync(Market.Calls.Move(player, 30, 0), "table");
+        foreach (var token in (long[])[1, -1])
+            await server.Worlds.CallAsync(Market.Calls.Move(player, 0, token));
         var staked = server.Time.GetUtcNow();
         server.Time.Advance(TimeSpan.FromSeconds(1));
         await server.Worlds.CallAsync(Market.Calls.Move(player, -30, 0), "table");

@@ -14,15 +14,20 @@ internal sealed record SharedCut(long Position, List<SharedEntry> Entries, Dicti
     /// <summary>For each of the <see cref="Worlds"/>: when it first changed shared rows after the cut.</summary>
     public Dictionary<string, long> WrittenMs { get; } = [];
 
-    /// <summary>Those of some worlds that have changed shared rows before the cut, as far as the log reaches.</summary>
-    public HashSet<string> EarlierWriters(ISharedStore store, IEnumerable<string> worlds) =>
+    /// <summary>Those of some worlds that may have changed shared rows before the cut.</summary>
+    public HashSet<string> EarlierWriters(ISharedStore store, IEnumerable<string> worlds)
+    {
+        var log = store.Exchange(new SharedRequest([]) { Position = 0 }).Log;
+        // The log is bounded, and begins anew with a migration.
+        if (log is not [{ Position: 0 }, ..])
+            return [.. worlds];
+        return
         [
-            .. store
-                .Exchange(new SharedRequest([]) { Position = 0 })
-                .Log.Where(record => record.Position < Position)
+            .. log.Where(record => record.Position < Position)
                 .SelectMany(record => ChangeLog.Read(record).Worlds, (_, world) => world.Name)
                 .Intersect(worlds),
         ];
+    }
 
     /// <param name="store">A copy of the shared tables that is newer than the copies of all worlds.</param>
     /// <param name="end">Their position when the first world was copied.</param>
