@@ -26,4 +26,10 @@ public sealed partial class Tally : Game
         var mark = Marks.Find(player) ?? new Mark(player, 0, 0, 0);
         Marks.Put(new Mark(player, mark.Calls + 1, mark.Tokens ^ token, token));
     }
+
+    /// <summary>The previous version starts it, so it has to stay for one more deploy.</summary>
+    [Effect(OnSuccess = nameof(Reported))]
+    private static async Task Post(EffectContext ctx, int player) => await ctx.Http.PostAsync(ctx.Config["Url"], null);
+
+    private void Reported(ReducerContext ctx, int player) => Count(ctx, player, 0);
 }
