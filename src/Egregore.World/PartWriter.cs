@@ -6,7 +6,7 @@ namespace Egregore.World;
 /// <summary>Writes a snapshot part: little-endian integers, length-prefixed strings and raw bytes.</summary>
 internal sealed class PartWriter
 {
-    private const int CapacityMin = 1_024;
+    private const int CapacityMin = 4 * 1024;
 
     // A world has many writers, and most games use few of them.
     private byte[] _bytes = [];

@@ -29,7 +29,6 @@ internal sealed class ChatRelay(
     private const double AddressShare = 0.4;
 
     private readonly AddressRate _addressBytes = new(AddressShare * options.ChatBytesPerSecond, burstSeconds: 2, time);
-    private readonly byte[] _envelope = new byte[EnvelopeCodec.SizeMax(ProtocolLimits.ChatBytesMax)];
     private TokenBucket _bytes = new(options.ChatBytesPerSecond, 2 * options.ChatBytesPerSecond, 0);
 
     /// <summary>
@@ -96,7 +95,8 @@ internal sealed class ChatRelay(
             return;
         }
 
-        var bytes = _envelope.AsSpan(0, EnvelopeCodec.Write(_envelope, Kind.Chat, 0, text, sender: sender.Peer));
+        Span<byte> buffer = stackalloc byte[EnvelopeCodec.SizeMax(ProtocolLimits.ChatBytesMax)];
+        var bytes = buffer[..EnvelopeCodec.Write(buffer, Kind.Chat, 0, text, sender: sender.Peer)];
         if (!TryDeliver(bytes, sender.Address, nowMs))
         {
             Refuse(sender, "The chat is too busy, so your message was not sent. Try again in a moment.");

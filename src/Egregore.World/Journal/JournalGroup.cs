@@ -12,7 +12,7 @@ namespace Egregore.World.Journal;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class JournalGroup
 {
-    private byte[] _bytes = new byte[1_024];
+    private byte[] _bytes = new byte[4 * 1024];
     private int _length = JournalFormat.GroupHeaderBytes;
     private int _lastChangesAt;
     private int _recordsEnd = JournalFormat.GroupHeaderBytes;

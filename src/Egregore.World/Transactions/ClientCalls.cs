@@ -20,7 +20,7 @@ public sealed class ClientCalls
 
     private readonly Transactor _transactor;
     private readonly ITransactorOutput _output;
-    private readonly byte[] _answer = new byte[AnswerBytesMax + WorldLimits.ArgumentBytesMax];
+    private byte[] _answer = [];
     private readonly StepThrottle _botThrottle = new();
 
     internal ClientCalls(Transactor transactor, ITransactorOutput output) =>
@@ -251,13 +251,16 @@ public sealed class ClientCalls
     private void Refuse(ulong session, uint request, RefusalCode code, string text) =>
         Send(session, new Answer(request, 0, code, text, IsGiven: true));
 
-    /// <summary>Encodes a <c>CallResult</c>. It allocates only for a large value.</summary>
+    /// <summary>Encodes a <c>CallResult</c>. It allocates only for a value that is large, or the largest so far.</summary>
     private void Send(ulong session, in Answer answer)
     {
         // An answer without a value has no slot for one.
         var slots = answer.Value.IsEmpty ? 4 : 5;
         var text = answer.Text.Length > 200 ? answer.Text[..200] : answer.Text;
-        var bytes = answer.IsLarge ? new byte[AnswerBytesMax + answer.Value.Length] : _answer;
+        var size = AnswerBytesMax + answer.Value.Length;
+        var bytes = size > _answer.Length ? new byte[size] : _answer;
+        if (!answer.IsLarge)
+            _answer = bytes;
         var writer = new FlatWriter(bytes);
         var table = writer.BeginTable(slots, true);
         writer.Add(table, slots, 1, answer.Transaction);
