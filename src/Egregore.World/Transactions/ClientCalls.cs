@@ -251,7 +251,9 @@ public sealed class ClientCalls
     private void Refuse(ulong session, uint request, RefusalCode code, string text) =>
         Send(session, new Answer(request, 0, code, text, IsGiven: true));
 
-    /// <summary>Encodes a <c>CallResult</c>. It allocates only for a value that is large, or the largest so far.</summary>
+    /// <summary>
+    /// Encodes a <c>CallResult</c>. It allocates only for a value that is large, or the largest so far.
+    /// </summary>
     private void Send(ulong session, in Answer answer)
     {
         // An answer without a value has no slot for one.
