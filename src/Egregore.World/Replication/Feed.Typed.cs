@@ -21,6 +21,11 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
     // Load shedding never delays a row within this distance of its viewer.
     private const int NearRaw = 8 * Position.RawPerUnit;
 
+    // How many rows a flush tests for all joining viewers, and at least for each. A shown row costs more.
+    private const int FillCostMax = 16_384;
+    private const int FillCostMin = 256;
+    private const int ShownCost = 4;
+
     private readonly TableDefinition<TRow, TKey> _type = table.Typed;
 
     // The changes since the last flush: each row before all of them, and after all of them.
@@ -32,6 +37,7 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
     private readonly List<(TKey Key, TRow? Row)> _displaced = [];
     private readonly Dictionary<TKey, TRow> _lastVersions = [];
     private readonly HashSet<Audience> _toEvaluate = [];
+    private readonly List<Channel> _filled = [];
 
     // By ordinal: the tables that the rule has ever read.
     private readonly bool[] _ruleReads = new bool[table.Typed.HasRule ? table.Database.Tables.Length : 0];
@@ -108,20 +114,13 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
             Assign(key, row);
         }
 
-        foreach (var channel in Loading)
-        {
-            if (channel.Views.Count == 0 || _toEvaluate.Contains(channel.Audience))
-                continue;
-            if (_type.Rule?.Select is not null)
-                _toEvaluate.Add(channel.Audience);
-            else
-                Fill(channel, evaluation: 0);
-        }
-
+        foreach (var view in Waiting)
+            FillFor(view, Math.Max(FillCostMin, FillCostMax / Waiting.Count));
+        Waiting.RemoveAll(static view => view.Loading.Count == 0);
         foreach (var audience in _toEvaluate)
             Evaluate(audience);
-        Loading.ForEach(static channel => channel.IsLoading = false);
-        Loading.Clear();
+        _filled.ForEach(static channel => channel.IsLoading = false);
+        _filled.Clear();
         _displaced.Clear();
         _lastVersions.Clear();
         _toEvaluate.Clear();
@@ -149,8 +148,8 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
                 )
                 .Select(_type.ForClients);
 
-    public override RowVersion? VersionAt(Audience audience, int handle) =>
-        _untouched?.At(handle) is { } row ? Encode(row, null, NewMotion(), 0) : audience.At(handle)?.Entry.Version;
+    public override RowVersion? UntouchedAt(int handle) =>
+        _untouched?.At(handle) is { } row ? Encode(row, null, NewMotion(), 0) : null;
 
     protected override void AdoptRows(Audience audience)
     {
@@ -366,23 +365,82 @@ internal sealed class Feed<TRow, TKey>(Publisher publisher, Table<TRow, TKey> ta
     }
 
     /// <summary>
+    /// Fills the channels that a view waits for. If its viewer is joining, a large table gets only a budget.
+    /// </summary>
+    private void FillFor(View view, int budget)
+    {
+        for (; view.Loading.TryPeek(out var channel); view.Loading.Dequeue())
+        {
+            if (channel.IsFilled || !channel.Views.Contains(view))
+                continue;
+            if (_type.Rule?.Select is not null || _toEvaluate.Contains(channel.Audience))
+            {
+                _toEvaluate.Add(channel.Audience);
+            }
+            else if (!IsLarge || !view.MayWait)
+            {
+                Fill(channel, evaluation: 0);
+            }
+            else if (!FillSome(view, channel, ref budget))
+            {
+                view.SendInSlices();
+                return;
+            }
+
+            (channel.IsFilled, channel.Unfilled) = (true, null);
+            _filled.Add(channel);
+        }
+    }
+
+    /// <summary>
+    /// Goes on filling a channel, and returns whether it is done. Rows that enter it meanwhile are added as changes.
+    /// </summary>
+    private bool FillSome(View view, Channel channel, ref int budget)
+    {
+        Publisher.ShowDurableState();
+        var rest = channel.Unfilled ??= Capture(RowsIn(channel)).GetEnumerator();
+        for (; budget > 0; budget--)
+        {
+            if (!rest.MoveNext())
+                return true;
+            var row = table.Rows.Find(_type.Key((TRow)rest.Current));
+            if (row is null || PlaceOf(row) != channel.Place || !Sees(channel.Audience, row))
+                continue;
+            Show(channel.Audience, row, channel, evaluation: 0);
+            view.FilledRows++;
+            budget -= ShownCost;
+        }
+
+        return false;
+
+        static IEnumerable<TRow> Capture(IEnumerable<TRow> rows) =>
+            rows is OrderedMap<TKey, TRow> map ? map.Runs().SelectMany(static run => run) : rows.ToArray();
+    }
+
+    /// <summary>
     /// Adds the visible rows of a place to its channel, without a rule that selects all rows at once.
     /// </summary>
     private void Fill(Channel channel, long evaluation)
     {
         Publisher.ShowDurableState();
+        foreach (var row in RowsIn(channel))
+        {
+            if ((!_type.FollowsPlayers || PlaceOf(row) == channel.Place) && Sees(channel.Audience, row))
+                Show(channel.Audience, row, channel, evaluation);
+        }
+    }
+
+    /// <summary>The rows that a channel may show.</summary>
+    private IEnumerable<TRow> RowsIn(Channel channel)
+    {
         var rows =
             channel.Place.IsPlayer ? (_type.IsNearPlayer ? table.RowsNear(channel.Place.Player) : [])
             : _type.Range > 0 ? (table.Radii?[channel.Place.Level] ?? table.Cells!).Rows(channel.Place.Cell)
             : _type.Rule is null && _type.IsPrivate ? RowsOwnedBy(channel.Audience)
             : table.Rows;
-        if (_type.IsFogged && channel.Place.IsPlayer)
-            rows = rows.Concat(table.RowsOfSeat(channel.Place.Player).Cast<TRow>());
-        foreach (var row in rows)
-        {
-            if ((!_type.FollowsPlayers || PlaceOf(row) == channel.Place) && Sees(channel.Audience, row))
-                Show(channel.Audience, row, channel, evaluation);
-        }
+        return _type.IsFogged && channel.Place.IsPlayer
+            ? rows.Concat(table.RowsOfSeat(channel.Place.Player).Cast<TRow>())
+            : rows;
     }
 
     /// <summary>Runs the rule for all rows in an audience's places.</summary>

@@ -37,11 +37,15 @@ internal abstract class Feed(Publisher publisher, Table table)
     /// <summary>Advances with each step of the table's smoothed fields, in milliseconds.</summary>
     public long ClockMs { get; protected set; }
 
-    /// <summary>Whether a viewer that joins now gets its rows over several flushes.</summary>
-    private bool IsSentInSlices =>
-        Definition is { Range: 0, IsNearPlayer: false, FollowsPlayers: false, IsPrivate: false, IsFast: false }
+    protected bool IsLarge => table.Count >= UnsentBlocks.RowsMin;
+
+    /// <summary>
+    /// Whether it is large, and everybody gets all its rows. They then need no entries until they change.
+    /// </summary>
+    private bool IsLargeAndCommon =>
+        Definition is { Range: 0, IsNearPlayer: false, FollowsPlayers: false, IsPrivate: false }
         && publisher.CanSlice
-        && (table.Count >= UnsentBlocks.TableRowsMin || HasUntouchedRows);
+        && (IsLarge || HasUntouchedRows);
 
     protected abstract bool HasUntouchedRows { get; }
 
@@ -49,8 +53,8 @@ internal abstract class Feed(Publisher publisher, Table table)
 
     protected Dictionary<Observer, Audience> Audiences { get; } = [];
 
-    /// <summary>The channels that have been opened in this flush.</summary>
-    protected List<Channel> Loading { get; } = [];
+    /// <summary>The views that wait for channels to be filled.</summary>
+    protected List<View> Waiting { get; } = [];
 
     /// <summary>Adds a durable change to the next flush.</summary>
     public abstract void Record(in RowChange change);
@@ -95,8 +99,12 @@ internal abstract class Feed(Publisher publisher, Table table)
             view.Places.Add(default);
         if (Definition.FollowsPlayers)
             view.Places.Add(Place.Of(viewer.Player));
-        if (IsSentInSlices)
-            view.UnsentBlocks = new UnsentBlocks(OpenInSlices().HandleCount);
+        if (IsLargeAndCommon)
+        {
+            OpenCommonAudience();
+            view.SendInSlices();
+        }
+
         SetAudience(view, ObserverOf(viewer.Player));
         // The cost must not depend on which hidden rows exist, or a player could search for them by its delay.
         viewer.LoadedBytes += Definition.HasRule ? table.Count * (long)BytesPerRead : 0;
@@ -117,6 +125,9 @@ internal abstract class Feed(Publisher publisher, Table table)
         Views.Remove(view);
         view.Viewer.DueViews.Remove(view);
         view.IsDue = true;
+        // The slices would have paid for these rows.
+        if (view.UnsentBlocks is not null)
+            view.Viewer.Budget?.Loads.Charge((int)Math.Min(view.FilledRows * BytesPerRead, int.MaxValue));
         SetAudience(view, null);
         if (!IsWatched)
             OnUnwatched();
@@ -165,8 +176,8 @@ internal abstract class Feed(Publisher publisher, Table table)
     /// <summary>The rows that a view's client holds or is about to get, without their private fields.</summary>
     public abstract IEnumerable<object> RowsOf(View view);
 
-    /// <summary>The current version of the row with a handle; null if there is none.</summary>
-    public abstract RowVersion? VersionAt(Audience audience, int handle);
+    /// <summary>The untouched row with a handle; null if there is none.</summary>
+    public abstract RowVersion? UntouchedAt(int handle);
 
     /// <summary>Gives an audience without members the table's rows as untouched ones.</summary>
     protected abstract void AdoptRows(Audience audience);
@@ -247,14 +258,13 @@ internal abstract class Feed(Publisher publisher, Table table)
     }
 
     /// <summary>The only audience of a public table. If it is new, its channel needs no filling.</summary>
-    private Audience OpenInSlices()
+    private void OpenCommonAudience()
     {
-        if (Audiences.TryGetValue(default, out var audience))
-            return audience;
-        Audiences[default] = audience = new Audience(default, []);
+        if (Audiences.ContainsKey(default))
+            return;
+        var audience = Audiences[default] = new Audience(default, []);
         audience.Channels[default] = new Channel(audience, default) { IsLoading = false };
         AdoptRows(audience);
-        return audience;
     }
 
     private void MoveWindow(View view, int seat, int level, CellRange to)
@@ -296,13 +306,22 @@ internal abstract class Feed(Publisher publisher, Table table)
         if (view.Audience is not { } audience)
             return;
         if (!audience.Channels.TryGetValue(place, out var channel))
-            Loading.Add(audience.Channels[place] = channel = new Channel(audience, place));
+            audience.Channels[place] = channel = new Channel(audience, place);
         channel.Views.Add(view);
         view.Viewer.LoadedBytes += BytesPerRead;
-        if (view.UnsentBlocks is not null)
-            return;
+        if (channel.IsLoading)
+        {
+            if (view.Loading.Count == 0)
+                Waiting.Add(view);
+            view.Loading.Enqueue(channel);
+        }
+
         foreach (var member in channel.Members)
+        {
+            if (view.UnsentBlocks is { HasBegun: false })
+                break;
             view.Change(member, had: null, isLoad: true);
+        }
     }
 
     private void Unlisten(View view, Place place)

@@ -362,12 +362,14 @@ internal sealed class Publisher : ITableVisitor<Feed>
         viewer.IsMidDelta = true;
         foreach (var (_, pending) in view.Pending)
             Choose(new Candidate(view, pending));
-        _recordCounts.Sent += _slice.ChooseFor(view, _records);
+        // While a view waits, an empty section tells its client that the join goes on.
+        view.Unsent |= SectionParts.Clock;
+        if (view.Loading.Count == 0)
+            _recordCounts.Sent += _slice.ChooseFor(view, _records);
         WriteSection(view, room: 0);
-        if (_sections.Length > 0)
-            output.SendParts(viewer.Session, _sections.Written.Span, isLast: false);
+        output.SendParts(viewer.Session, _sections.Written.Span, isLast: false);
         Recycle(ref _sections);
-        if (view.UnsentBlocks!.First is not null)
+        if (view.Loading.Count > 0 || view.UnsentBlocks!.First is not null)
             return false;
         view.UnsentBlocks = null;
         return SendSlice(viewer, transaction);

@@ -53,8 +53,13 @@ internal sealed class Channel(Audience audience, Place place)
 
     public ViewSet Views { get; } = new(audience);
 
-    /// <summary>Whether it was opened in this flush, and still has to be filled.</summary>
+    /// <summary>Whether it still has to be filled, or was filled in this flush.</summary>
     public bool IsLoading { get; set; } = true;
+
+    public bool IsFilled { get; set; }
+
+    /// <summary>If it is filled over several flushes: the remaining rows, as they were in the first of those.</summary>
+    public IEnumerator<object>? Unfilled { get; set; }
 }
 
 /// <summary>The viewers who may see the same rows of a table: everybody, a team or one player.</summary>
@@ -150,6 +155,20 @@ internal sealed class View(Viewer viewer, Feed feed)
     /// <summary>Null unless the view is of a large table, and its viewer is still joining.</summary>
     public UnsentBlocks? UnsentBlocks { get; set; }
 
+    /// <summary>The channels that it waits for.</summary>
+    public Queue<Channel> Loading { get; } = new();
+
+    /// <summary>The rows that were read for it while it waited.</summary>
+    public long FilledRows { get; set; }
+
+    /// <summary>
+    /// Whether its viewer is joining and has none of its rows, so that they may take several flushes.
+    /// </summary>
+    public bool MayWait =>
+        viewer.IsReset
+        && feed.Publisher.CanSlice
+        && (UnsentBlocks is { } unsent ? !unsent.HasBegun : Unsent.HasFlag(SectionParts.Layout));
+
     /// <summary>The handles of rows that the client has to drop. They never wait for their priority.</summary>
     public List<int> Removed { get; } = [];
 
@@ -210,6 +229,15 @@ internal sealed class View(Viewer viewer, Feed feed)
         Pending.TryAdd(member.Handle, new PendingRow(member, had, feed.Publisher.FlushCount, isLoad, isDistant));
         viewer.LoadedBytes += isLoad ? Feed.BytesPerRead + member.Entry.Version.Tail.Length : 0;
         MarkDue();
+        if (Pending.Count >= UnsentBlocks.RowsMin && MayWait)
+            SendInSlices();
+    }
+
+    /// <summary>Call it only while <see cref="MayWait"/>.</summary>
+    public void SendInSlices()
+    {
+        UnsentBlocks ??= new();
+        Pending.Clear();
     }
 
     public bool Covers(Member member) => member.Channel.Members.Contains(member) && member.Channel.Views.Contains(this);
