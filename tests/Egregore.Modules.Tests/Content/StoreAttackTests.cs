@@ -76,12 +76,23 @@ public sealed class StoreAttackTests
     {
         var (ada, eve, id) = (Established("Ada"), _world.Join("Eve"), AddAsset(1));
         Assert.Contains("does not have this asset", Report(eve, new string('1', 64)));
-        for (ulong i = 1; i <= 1_000; i++)
-            _world.Call(Calls.AddAssetReport(i, i < 20 ? ada.Id : new(i, i), "Junk."));
-        Assert.Contains("queue is full", Report(eve, id));
+        for (ulong i = 1; i <= 2_000; i++)
+            _world.Call(
+                Calls.AddAssetReport(
+                    i,
+                    i < 20 ? ada.Id
+                        : i < 22 ? eve.Id
+                        : new(i, i),
+                    "Junk."
+                )
+            );
+        // However many reports the others have filed, each player has a quota.
+        Assert.Equal("", Report(eve, id));
         Assert.Equal("", Report(ada, id));
-        Assert.Contains("20 open reports", Report(ada, AddAsset(2)));
-        Assert.Equal(1_001, _world.Rows<ContentReport>().Count);
+        var other = AddAsset(2);
+        Assert.Contains("3 open reports", Report(eve, other));
+        Assert.Contains("20 open reports", Report(ada, other));
+        Assert.Equal(2_002, _world.Rows<ContentReport>().Count);
         _world.Call(Calls.TakeDownAsset(id));
         Assert.Contains("taken it down", Report(ada, id));
     }

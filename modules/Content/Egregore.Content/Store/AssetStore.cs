@@ -11,8 +11,11 @@ internal sealed class AssetStore(IWorldModuleContext world, ContentOptions optio
     private const int FoundMax = 60;
     private const int PerAuthorMax = 100;
     private const int PerNewcomerMin = 5;
-    private const int ReportsMax = 2_000;
     private const int ReportsPerPlayerMax = 20;
+
+    // From this many open reports on, a newcomer's quota is smaller.
+    private const int CrowdedReports = 1_000;
+    private const int ReportsPerNewcomerMin = 3;
 
     public ContentAsset? Find(ulong key) => world.ReadShared(db => Assets(db).Find(key));
 
@@ -50,7 +53,7 @@ internal sealed class AssetStore(IWorldModuleContext world, ContentOptions optio
             : "Too many new assets have come from this address. Try again later.";
     }
 
-    /// <summary>Returns why a report cannot be filed, or null. Newcomers can fill half of the queue.</summary>
+    /// <summary>Returns why a report cannot be filed, or null. Nobody else can use up a player's quota.</summary>
     public string? CheckReport(ulong asset, PeerId player, Voters voters) =>
         world.ReadShared(db =>
         {
@@ -60,11 +63,13 @@ internal sealed class AssetStore(IWorldModuleContext world, ContentOptions optio
             // The operator would have to dismiss invented ids one by one.
             if (!voters.Has(player) && !Assets(db).Contains(asset))
                 return "The server does not have this asset. Ask an established player to report it.";
-            if (reports.Where("player", player).Count(one => one.Asset != asset) >= ReportsPerPlayerMax)
-                return $"You have {ReportsPerPlayerMax} open reports. Wait until the operator has read them.";
-            return reports.Count < (voters.Has(player) ? ReportsMax : ReportsMax / 2)
+            var isRationed = !voters.Has(player) && reports.Count >= CrowdedReports;
+            var own = reports.Where("player", player).Count(one => one.Asset != asset);
+            if (own >= (isRationed ? ReportsPerNewcomerMin : ReportsPerPlayerMax))
+                return $"You have {own} open reports. Wait until the operator has read them.";
+            return !isRationed || world.TryChargeAddress(player)
                 ? null
-                : "The operator's queue is full. Try again later.";
+                : "Too many reports have come from this address. Try again later.";
         });
 
     public ContentCounts Count(int submitted, int rejected) =>
