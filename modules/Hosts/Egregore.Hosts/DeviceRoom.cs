@@ -32,6 +32,10 @@ internal sealed class DeviceRoom : IZoneTransport
     // After this many iterations of its loops, the program gets a turn.
     private const int IterationsMax = 256;
 
+    // A room that is replaced gets this many steps to end, and skips the time in which nothing is due.
+    private const int EndingStepsMax = 1_000;
+    private const int EndingStepUs = 50_000;
+
     private readonly PeerId _owner;
     private readonly DeviceStorage _storage;
     private readonly VirtualScheduler _scheduler;
@@ -47,7 +51,7 @@ internal sealed class DeviceRoom : IZoneTransport
     {
         var game = setup.NewGame();
         game.HostingPlayer = _owner = setup.Owner;
-        var name = game.PlayersMax > 0 ? Checked(setup.Room) : "";
+        var name = NameOf(game, setup);
         // The seats of one device count as sessions of one address.
         var options = setup.Options with
         {
@@ -57,7 +61,7 @@ internal sealed class DeviceRoom : IZoneTransport
         };
         var definition = GameBounds.Define(game, options, name);
         DeviceServices.Check(game, definition);
-        _storage = new DeviceStorage(files, name, setup.IsNew || setup.Save is not null);
+        _storage = new DeviceStorage(files, name);
         Clock = new VirtualClock(Math.Max(setup.TimeMs, _storage.LastTimeMs));
         _scheduler = new VirtualScheduler(Clock, delayMs: 0);
         var shared =
@@ -121,6 +125,34 @@ internal sealed class DeviceRoom : IZoneTransport
     }
 
     string IZoneTransport.Node => "";
+
+    /// <summary>The name under which a setup's room is stored; empty for the main world.</summary>
+    /// <exception cref="EgregoreEnvironmentException">It is invalid.</exception>
+    public static string NameOf(Game game, DeviceSetup setup) => game.PlayersMax > 0 ? Checked(setup.Room) : "";
+
+    /// <summary>
+    /// Ends the room on a clock of its own, so that its pending calls run at once. Its shared changes stay in the
+    /// files, for the next commit.
+    /// </summary>
+    /// <returns>Why it has not ended; otherwise null.</returns>
+    public string? End()
+    {
+        var ending = World.Parts.Ending!;
+        if (World.Parts.Room.ClosedBecause is null)
+            World.Transactor.Run(RoomEnds.ByOperator("A new room has replaced this one."), default, World.NowMs);
+        for (var step = 0; step < EndingStepsMax && !ending.IsOver && ending.Problem is null; step++)
+        {
+            if (!World.Status.IsBusy && World.Status.WakeAtMs - Clock.NowMs is > 0 and var waitMs)
+                Clock.SkipTo(Clock.NowUs + (waitMs * 1_000));
+            Clock.SkipTo(Clock.NowUs + EndingStepUs);
+            RunLoops();
+            OnStored(long.MaxValue);
+        }
+
+        _saves?.CopyChanges();
+        _storage.WritePosition();
+        return ending.IsOver ? null : ending.Problem ?? "its calls take too long";
+    }
 
     public void OnStored(long commit) => _storage.Journal.OnStored(commit);
 

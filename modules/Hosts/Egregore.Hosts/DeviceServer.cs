@@ -75,6 +75,14 @@ internal sealed partial class DeviceServer(DeviceSetup setup)
     {
         try
         {
+            var name = DeviceRoom.NameOf(setup.NewGame(), setup);
+            if (setup.IsNew || setup.Save is not null || DeviceStorage.IsClosed(_files, name))
+            {
+                if (name.Length > 0 && DeviceStorage.Has(_files, name))
+                    EndStoredRoom();
+                DeviceStorage.Delete(_files, name);
+            }
+
             return new DeviceRoom(setup, _files);
         }
         // Their messages are for the maker, and name a server's files and commands.
@@ -84,6 +92,33 @@ internal sealed partial class DeviceServer(DeviceSetup setup)
             throw new EgregoreEnvironmentException(cause is SchemaRefusedException ? OtherVersion : Damaged, cause);
         }
     }
+
+    /// <summary>
+    /// Lets the room that is replaced return or pay what it holds. A device has no operator, so one that cannot still
+    /// makes way.
+    /// </summary>
+    private void EndStoredRoom()
+    {
+        DeviceRoom? room = null;
+        try
+        {
+            // The two rooms must not draw the same numbers.
+            room = new DeviceRoom(setup with { Save = null, RandomSeed = [.. setup.RandomSeed.Reverse()] }, _files);
+            if (room.End() is { } problem)
+                LogUnended(setup.Log, problem);
+        }
+        catch (Exception cause) when (cause is not EgregoreEnvironmentException)
+        {
+            LogUnended(setup.Log, cause.Message);
+        }
+        finally
+        {
+            room?.Stop();
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "the stored room is replaced without its end: {Why}")]
+    private static partial void LogUnended(ILogger log, string why);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "the stored room cannot be opened: {Why}")]
     private static partial void LogUnreadable(ILogger log, string why);

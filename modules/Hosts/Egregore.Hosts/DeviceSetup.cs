@@ -29,7 +29,7 @@ internal sealed record DeviceSetup(
 {
     public AuthorityOptions Options { get; init; } = new();
 
-    /// <summary>Whether to discard the stored room of this name. Shared tables and saves stay.</summary>
+    /// <summary>Whether to end and delete the stored room of this name. Shared tables and saves stay.</summary>
     public bool IsNew { get; init; }
 
     /// <summary>A save file, from which a new room starts.</summary>

@@ -29,12 +29,10 @@ internal sealed class DeviceStorage
     private long _position;
 
     /// <exception cref="FormatException">The key of a shared entry is damaged.</exception>
-    public DeviceStorage(DeviceFiles files, string room, bool isNew)
+    public DeviceStorage(DeviceFiles files, string room)
     {
         _files = files;
         _room = room;
-        if (isNew || files[Heads + room] is [.., 1])
-            Delete(room);
         if (files[Heads + room] is { Length: HeadBytes } last)
             (LastTimeMs, LastHost) = (NumberIn(last), PeerId.Read(last.AsSpan(sizeof(long))));
 
@@ -54,6 +52,24 @@ internal sealed class DeviceStorage
 
     public PeerId? LastHost { get; }
 
+    public static bool Has(DeviceFiles files, string room) => files[Heads + room] is not null;
+
+    public static bool IsClosed(DeviceFiles files, string room) => files[Heads + room] is [.., 1];
+
+    public static void Delete(DeviceFiles files, string room)
+    {
+        files[Heads + room] = null;
+        files.DeleteUnder(FolderOf(room));
+        files.DeleteUnder(Entries + Convert.ToHexString(EntryKeys.Pending(room)));
+    }
+
+    /// <summary>Completes the files of the shared tables.</summary>
+    public void WritePosition()
+    {
+        if (Shared.Position != _position)
+            _files[PositionFile] = BitConverter.GetBytes(_position = Shared.Position);
+    }
+
     /// <summary>The key moves with a room, so that pseudonyms and signatures stay valid.</summary>
     public byte[] LoadKey(RandomSource random)
     {
@@ -66,8 +82,7 @@ internal sealed class DeviceStorage
     /// <summary>Null if nothing has changed. There is always a first commit, which names the new host.</summary>
     public Commit? TakeCommit(WorldAuthority world, PeerId host)
     {
-        if (Shared.Position != _position)
-            _files[PositionFile] = BitConverter.GetBytes(_position = Shared.Position);
+        WritePosition();
         if (!_files.HasChanges && _files.NextCommit > 1)
             return null;
         var head = new byte[HeadBytes];
@@ -82,11 +97,4 @@ internal sealed class DeviceStorage
 
     private static long NumberIn(byte[]? file) =>
         BinaryPrimitives.TryReadInt64LittleEndian(file, out var number) ? number : 0;
-
-    private void Delete(string room)
-    {
-        _files[Heads + room] = null;
-        _files.DeleteUnder(FolderOf(room));
-        _files.DeleteUnder(Entries + Convert.ToHexString(EntryKeys.Pending(room)));
-    }
 }
