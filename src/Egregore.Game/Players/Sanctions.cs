@@ -17,7 +17,9 @@ public static class Sanctions
     internal const string TableName = "kept_bans";
 
     private const string ReducerName = "notice_sanction";
-    private const int BansMax = 10_000;
+
+    // From this many bans or mutes on, each new one takes the place of one that has ended.
+    private const int TidyFrom = 10_000;
     private const int ReasonLengthMax = 200;
 
     /// <summary>Ends a player's session once the transaction has been committed. The player can join again.</summary>
@@ -27,8 +29,7 @@ public static class Sanctions
     public static void Kick(this ReducerContext ctx, PeerId player, string reason) => ctx.Remove(player, Cut(reason));
 
     /// <summary>
-    /// Kicks a player, and refuses its key in this world or room for a time. The ban survives restarts. Beyond 10,000
-    /// bans, the one that ends first is dropped.
+    /// Kicks a player, and refuses its key in this world or room for a time. The ban survives restarts.
     /// </summary>
     /// <param name="ctx">The reducer's context.</param>
     /// <param name="player">The player, who need not be in this world.</param>
@@ -41,8 +42,7 @@ public static class Sanctions
         if (ctx.IsPrediction)
             return;
         var bans = ctx.Db.Table<KeptBan, PeerId>();
-        if (bans.Count >= BansMax && !bans.Contains(player))
-            bans.Delete(PlayerOf(bans.Rows.MinBy(ban => ban.Until)!));
+        Tidy(ctx, bans, static ban => ban.Until, PlayerOf);
         var ban = new KeptBan
         {
             Player = new PlayerRef(player.High, player.Low),
@@ -58,7 +58,7 @@ public static class Sanctions
 
     /// <summary>
     /// Refuses the chat messages of a player or spectator in this world or room for a time. The mute survives leaving
-    /// and restarts. Beyond 10,000 mutes, the one that ends first is dropped.
+    /// and restarts.
     /// </summary>
     /// <param name="ctx">The reducer's context.</param>
     /// <param name="player">The player, who need not be in this world.</param>
@@ -70,8 +70,7 @@ public static class Sanctions
         if (ctx.IsPrediction)
             return;
         var mutes = ctx.Db.Table<KeptMute, PeerId>();
-        if (mutes.Count >= BansMax && !mutes.Contains(player))
-            mutes.Delete(Presence.IdOf(mutes.Rows.MinBy(mute => mute.Until)!.Player));
+        Tidy(ctx, mutes, static mute => mute.Until, static mute => Presence.IdOf(mute.Player));
         mutes.Put(new KeptMute { Player = Presence.RefOf(player), Until = ctx.WorldTimeMs + (minutes * 60_000L) });
     }
 
@@ -106,6 +105,18 @@ public static class Sanctions
     {
         var notice = new SanctionNotice { Level = sanction.Level, Reason = sanction.Reason };
         transactor.Scheduler.RunHook(new ReducerCall(ReducerName, notice.ToArray()), player, nowMs);
+    }
+
+    private static void Tidy<TRow>(
+        ReducerContext ctx,
+        Table<TRow, PeerId> table,
+        Func<TRow, long> untilOf,
+        Func<TRow, PeerId> playerOf
+    )
+        where TRow : class, IFlatTable<TRow>
+    {
+        if (table.Count >= TidyFrom && table.Rows.MinBy(untilOf) is { } first && untilOf(first) <= ctx.WorldTimeMs)
+            table.Delete(playerOf(first));
     }
 
     private static bool End<TRow>(ReducerContext ctx, PeerId player)
