@@ -70,16 +70,20 @@ public sealed class ClusterServer : ServerModule, IServerStarter, IDatabaseResto
     )
     {
         database ??= settings.ReadSection<ClusterOptions>(Section).Database;
-        return database.Length == 0
-            ? null
-            : ClusterDatabase.Read(database, (data, seed) =>
-                PreviewJournals(
-                    game,
-                    seed,
-                    new PgSharedStore(new RedoLog(data)),
-                    SchemaCheck.Journals(data),
-                    SchemaCheck.IsInUse(data)
-                )
-            );
+        return database.Length == 0 ? null : Preview(game, database);
     }
+
+    /// <summary>
+    /// What a version of the game would do with each world of a database, and with its shared tables.
+    /// </summary>
+    internal static IReadOnlyList<(string Title, SchemaPlan Plan)> Preview(Game game, string database) =>
+        ClusterDatabase.Read(database, (data, seed) =>
+            PreviewJournals(
+                game,
+                seed,
+                new PgSharedStore(new RedoLog(data)),
+                SchemaCheck.Journals(data),
+                SchemaCheck.IsInUse(data)
+            )
+        );
 }

@@ -50,6 +50,8 @@ public static class EgregoreCluster
     {
         cluster = cluster.For(options);
         RequireFree(cluster.Listening);
+        if (ClusterDatabase.IsOutdated(cluster.Database))
+            RequireReadable(game, cluster.Database);
         var (data, storedSeed, key) = await ClusterDatabase.OpenAsync(cluster, seed, cancellationToken);
         var watch = Watch(data, cluster);
         return await EgregoreServer.StartAsync(
@@ -77,6 +79,18 @@ public static class EgregoreCluster
                 $"cannot listen on {endpoint} for other nodes: {e.Message}; choose " + "another with --node-endpoint",
                 e
             );
+        }
+    }
+
+    /// <summary>
+    /// Checks the game before the database is upgraded, so that a refusal leaves it to the old nodes.
+    /// </summary>
+    private static void RequireReadable(Game game, string database)
+    {
+        foreach (var (title, plan) in ClusterServer.Preview(game, database))
+        {
+            if (plan.IsRefused && plan.ToException(title) is var refusal)
+                throw new EgregoreEnvironmentException(refusal.Message, refusal);
         }
     }
 

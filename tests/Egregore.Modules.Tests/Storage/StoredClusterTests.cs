@@ -56,6 +56,19 @@ public sealed class StoredClusterTests : IDisposable
         await AssertPlayersAsync(node);
     }
 
+    [Fact]
+    public async Task A_refused_game_leaves_the_database_to_the_earlier_release()
+    {
+        await RunAsync(await File.ReadAllTextAsync($"{_stored.Folder}/database.sql"));
+
+        var refusal = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => StartAsync(new Unfit.Homestead()));
+
+        Assert.Contains("diaries", refusal.Message, StringComparison.Ordinal);
+        await using var data = NpgsqlDataSource.Create(_postgres.Database);
+        await using var version = data.CreateCommand("SELECT version FROM egregore");
+        Assert.Equal(9, await version.ExecuteScalarAsync());
+    }
+
     private static async Task AssertSharedTablesAsync(EgregoreWorlds worlds)
     {
         await worlds.CallAsync(Calls.Equip(new(1, 2), "rake"));
@@ -113,8 +126,9 @@ public sealed class StoredClusterTests : IDisposable
         await command.ExecuteNonQueryAsync();
     }
 
-    private Task<EgregoreServer> StartAsync()
+    private Task<EgregoreServer> StartAsync(Game? game = null)
     {
+        game ??= new Homestead();
         string[] settings =
         [
             // The stored rooms must not expire as the fixtures grow old.
@@ -125,13 +139,13 @@ public sealed class StoredClusterTests : IDisposable
             $"DataFolder={_stored.Folder}/node",
         ];
         var configuration = new ConfigurationBuilder().AddCommandLine([.. settings.Select(one => "Egregore:" + one)]);
-        var options = ServerOptions.Read(configuration.Build(), ServerModules.Of(new Homestead()), "");
+        var options = ServerOptions.Read(configuration.Build(), ServerModules.Of(game), "");
         var cluster = new ClusterOptions
         {
             Database = _postgres.Database,
             Endpoint = $"127.0.0.1:{Postgres.FreePort()}",
         };
-        return EgregoreCluster.StartAsync(new Homestead(), options with { Log = false }, cluster);
+        return EgregoreCluster.StartAsync(game, options with { Log = false }, cluster);
     }
 
     private Task<GameClient> JoinAsync(EgregoreServer node, RoomChoice? room) =>

@@ -54,6 +54,23 @@ internal static class ClusterDatabase
         }
     }
 
+    /// <summary>Whether a database has the tables of an earlier release, which cannot start after an upgrade.</summary>
+    public static bool IsOutdated(string database)
+    {
+        using var data = NpgsqlDataSource.Create(Settings(database));
+        try
+        {
+            return data.Query<int>("SELECT version FROM egregore") is [var version]
+                && version >= Steps.First
+                && version < Steps.Version;
+        }
+        catch (NpgsqlException)
+        {
+            // It is new, or opening it will say what is wrong.
+            return false;
+        }
+    }
+
     /// <summary>Connects without changing any table, and passes the worlds' seed to a function.</summary>
     /// <exception cref="EgregoreEnvironmentException">The database is unusable; the message says why.</exception>
     public static T Read<T>(string database, Func<NpgsqlDataSource, ulong, T> read)
