@@ -146,7 +146,7 @@ internal sealed class Machine
         var journal = World.Journal(name);
         var whole = new JournalCopy(journal);
         whole.WriteTo(journal, lostGroups: random.Next(1, 6));
-        journal.MayBeBehind = true;
+        journal.Doubt = "the database has fallen back";
         StartWithLoss(name, repair: () => whole.WriteTo(journal));
     }
 

@@ -18,9 +18,7 @@ internal sealed class BackupCommand : Command
     {
         Add(_to);
         Add(_data);
-        SetAction(result =>
-            Report(WorldBackup.Copy(result.GetValue(_data) ?? new CommandSettings().DataFolder, result.GetValue(_to)!))
-        );
+        SetAction(Run);
     }
 
     /// <summary>Fails if a copy is not what was asked for. The copy stays in that case.</summary>
@@ -29,5 +27,14 @@ internal sealed class BackupCommand : Command
         foreach (var problem in problems)
             Console.Error.WriteLine($"warning: {problem}");
         return problems.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
+    }
+
+    private int Run(ParseResult result)
+    {
+        var from = result.GetValue(_data) ?? new CommandSettings().DataFolder;
+        var to = result.GetValue(_to)!;
+        var problems = WorldBackup.Copy(from, to);
+        Console.WriteLine($"Copied {from} to {to}. The copy has the server's keys, so keep it private.");
+        return Report(problems);
     }
 }

@@ -105,14 +105,14 @@ reload_caddy() {
 prune_backups() { printf '%s\n' "$backups"/$1 | head -n "-$2" | as_game xargs -r -d '\n' rm -rf; }
 
 # Copies the data into a new folder. Status 1 means that a journal was damaged already, which must not block a deploy.
-copy_data() { egregore backup "$1" || [ $? = 1 ]; }
+copy_data() { egregore backup "$1" >/dev/null || [ $? = 1 ]; }
 
 now() { date -u +%Y%m%dT%H%M%SZ; }
 
 # A damaged copy stays under the name "unverified", so that it displaces no good one.
 back_up() {
   as_game rm -rf "$backups/unverified"
-  egregore backup "$backups/unverified"
+  egregore backup "$backups/unverified" >/dev/null
   backup=$backups/$(now)-daily
   as_game mv -T "$backups/unverified" "$backup"
   prune_backups '*-daily' $daily_backups_max

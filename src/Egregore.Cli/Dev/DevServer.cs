@@ -191,7 +191,7 @@ internal sealed class DevServer(GameProject project, DevPages pages, string[] ar
         var aside = Directory.CreateDirectory(Path.Combine(DataFolder, SetAsideName));
         aside.Delete(recursive: true);
         aside.Create();
-        foreach (var pattern in (string[])["world.db*", "rooms", "shared"])
+        foreach (var pattern in (string[])["world.db*", "rooms", "shared", Server.Sqlite.EndMark.FolderName])
         {
             foreach (var path in Directory.GetFileSystemEntries(DataFolder, pattern))
                 Directory.Move(path, Path.Combine(aside.FullName, Path.GetFileName(path)));

@@ -13,7 +13,7 @@ internal sealed class MemoryJournalStore(Func<bool> isFull, Action<Action> perfo
 
     public long SizeBytes => _groups.Values.Sum(group => (long)group.Length);
 
-    public bool MayBeBehind { get; set; }
+    public string? Doubt { get; set; }
 
     public void Append(ulong group, ReadOnlySpan<byte> bytes)
     {
@@ -48,7 +48,7 @@ internal sealed class MemoryJournalStore(Func<bool> isFull, Action<Action> perfo
         _groups.Clear();
         _parts.Clear();
         _complete.Clear();
-        MayBeBehind = false;
+        Doubt = null;
         return "(a journal in memory keeps no copy)";
     }
 

@@ -11,15 +11,13 @@ namespace Egregore.Server.Hosting;
 /// </summary>
 internal sealed class OfflineMigration : IDisposable
 {
-    private const string JournalName = "world.db";
-
     private readonly Game _game;
     private readonly ulong _seed;
     private readonly string _folder;
     private readonly List<string> _worlds = [""];
 
     /// <summary>The main world's journal, whose lock keeps a server from starting. Null in a dry run.</summary>
-    private readonly SqliteJournalStore? _main;
+    private readonly IJournalStore? _main;
 
     /// <summary>Finds out what would happen, and changes nothing.</summary>
     /// <exception cref="JournalStoreException">A journal cannot be read, or a server is running.</exception>
@@ -30,7 +28,7 @@ internal sealed class OfflineMigration : IDisposable
         _folder = folder;
         if (!File.Exists(JournalOf("")))
             throw new JournalStoreException($"no journal at {JournalOf("")}; specify the folder given to serve --data");
-        _main = isDryRun ? null : new SqliteJournalStore(JournalOf(""));
+        _main = isDryRun ? null : Open("");
         var rooms = new DirectoryInfo(Path.Combine(folder, "rooms"));
         var names = (rooms.Exists ? rooms.GetDirectories() : []).Select(room => room.Name);
         _worlds.AddRange(names.Where(room => File.Exists(JournalOf(room))).Order());
@@ -77,7 +75,7 @@ internal sealed class OfflineMigration : IDisposable
     /// <param name="warn">Receives a warning for each journal that was damaged.</param>
     public void Apply(Action<string> warn)
     {
-        using var shared = new SqliteSharedStore(SqliteSharedStore.FolderIn(_folder));
+        using var shared = SqliteSharedStore.Of(_folder);
         var hasShared = Plans.Count > _worlds.Count;
         var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         if (hasShared)
@@ -90,7 +88,7 @@ internal sealed class OfflineMigration : IDisposable
             // After a crash, a world's last transactions may be only in the shared tables.
             var pending = hasShared ? shared.Exchange(new([EntryKeys.Under(EntryKeys.Pending(world))])).Entries[0] : [];
             var recovery = new RecoveryOptions { Pending = pending.ConvertAll(one => WorldRecords.Read(one.Value!)) };
-            using var own = world is "" ? null : new SqliteJournalStore(JournalOf(world));
+            using var own = world is "" ? null : Open(world);
             var opened = WorldRecovery.Open(definition, own ?? _main!, recovery: recovery);
             if (opened.Damage is { } damage)
                 warn($"{title} had a damaged journal ({damage}), which is now {opened.SetAside}");
@@ -103,6 +101,8 @@ internal sealed class OfflineMigration : IDisposable
 
     private static string TitleOf(string world) => world is "" ? "the main world" : $"the room or zone {world}";
 
-    private string JournalOf(string world) =>
-        world is "" ? Path.Combine(_folder, JournalName) : Path.Combine(_folder, "rooms", world, JournalName);
+    private string JournalOf(string world) => WorldStorage.JournalOf(_folder, world);
+
+    private IJournalStore Open(string world) =>
+        WorldStorage.OpenStore(new ServerOptions { DataFolder = _folder }, TimeProvider.System, world);
 }

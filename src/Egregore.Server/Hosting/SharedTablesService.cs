@@ -25,7 +25,7 @@ internal sealed class SharedTablesService : IDisposable
         ISharedStore? cluster = null
     )
     {
-        var store = cluster ?? (_file = new SqliteSharedStore(SqliteSharedStore.FolderIn(options.DataFolder)));
+        var store = cluster ?? (_file = SqliteSharedStore.Of(options.DataFolder));
         // Rows that an earlier version has stored are checked, also if this version has no shared table.
         if (!SharedData.IsUsedBy(definition) && !SharedSchema.IsIn(store))
         {

@@ -12,11 +12,22 @@ namespace Egregore.Server.Hosting;
 /// <summary>Opens the journal and the world in it.</summary>
 internal static class WorldStorage
 {
-    public static IJournalStore OpenStore(ServerOptions options, TimeProvider time) =>
+    /// <param name="options">The server's options.</param>
+    /// <param name="time">Its clock.</param>
+    /// <param name="room">A room or a zone; empty for the main world.</param>
+    public static IJournalStore OpenStore(ServerOptions options, TimeProvider time, string room = "") =>
         new SqliteJournalStore(
-            options.JournalPath,
-            new SqliteJournalOptions { JournalSizeBytesMax = options.JournalBytesMax, Time = time }
+            JournalOf(options.DataFolder, room),
+            new SqliteJournalOptions
+            {
+                JournalSizeBytesMax = options.JournalBytesMax,
+                Time = time,
+                Mark = new EndMark(options.DataFolder, room is "" ? EndMark.Main : room),
+            }
         );
+
+    public static string JournalOf(string dataFolder, string room) =>
+        Path.Combine(room is "" ? dataFolder : Path.Combine(dataFolder, "rooms", room), "world.db");
 
     /// <summary>Checks that this version can read a data folder that another server is using.</summary>
     /// <exception cref="SchemaRefusedException">It cannot migrate a world or the shared tables.</exception>

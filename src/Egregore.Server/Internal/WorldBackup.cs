@@ -50,8 +50,12 @@ public static class WorldBackup
             // Players and regions move between zones, so copies from different moments could lose or duplicate them.
             var shared = Path.Combine(SqliteSharedStore.FolderIn(from), SqliteSharedStore.FileName);
             SqliteSharedStore.CheckFolder(SqliteSharedStore.FolderIn(from));
+            var acknowledged = (long)EndMark.Read(from, EndMark.Shared);
             var ends = SqliteBackup.FindEnds(() => ZoneJournals(from).Append(shared).Where(File.Exists));
-            CopyFolder(from, part, until, rooms, damaged, SqliteSharedStore.FolderName, EndedRoomFolders.FolderName);
+            if (ends.GetValueOrDefault(shared) < acknowledged)
+                damaged.Add((shared, "it has lost changes"));
+            string[] own = [SqliteSharedStore.FolderName, EndedRoomFolders.FolderName, EndMark.FolderName];
+            CopyFolder(from, part, until, rooms, damaged, own);
             if (rooms.Remove(Path.GetFileName(part)) || rooms.Exists(RoomNames.IsZone))
             {
                 throw new EgregoreEnvironmentException(
@@ -93,6 +97,7 @@ public static class WorldBackup
                 );
             }
 
+            Flush(part);
             Directory.Move(part, to);
             return
             [
@@ -179,6 +184,31 @@ public static class WorldBackup
 
     private static bool IsZone(string folder) => RoomNames.IsZone(Path.GetFileName(folder));
 
+    /// <summary>The data folder of a room or a zone; null for any other folder.</summary>
+    private static string? DataOf(string folder) =>
+        new DirectoryInfo(folder).Parent is { Name: "rooms" } rooms ? rooms.Parent!.FullName : null;
+
+    /// <summary>A copy must not look complete after a power cut has emptied some of its files.</summary>
+    private static void Flush(string folder)
+    {
+        foreach (var file in new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories))
+        {
+            using var handle = File.OpenHandle(
+                file.FullName,
+                access: file.IsReadOnly ? FileAccess.Read : FileAccess.Write
+            );
+            RandomAccess.FlushToDisk(handle);
+        }
+    }
+
+    private static string? CopyJournal(string folder, string to)
+    {
+        var data = DataOf(folder);
+        var acknowledged = EndMark.Read(data ?? folder, data is null ? EndMark.Main : Path.GetFileName(folder));
+        var maySleep = data is not null && !IsZone(folder);
+        return SqliteBackup.CopyJournal(Path.Combine(folder, "world.db"), to, acknowledged, maySleep);
+    }
+
     private static void Clear(string folder)
     {
         if (Directory.Exists(folder))
@@ -228,7 +258,7 @@ public static class WorldBackup
                     File.Copy(file, copy);
                 else if (name != "world.db")
                     SqliteBackup.Copy(file, copy);
-                else if (SqliteBackup.CopyJournal(file, copy) is { } problem)
+                else if (CopyJournal(from, copy) is { } problem)
                     damaged.Add((file, problem));
             }
             catch (Exception e) when (e is JournalStoreException or IOException && !File.Exists(file))

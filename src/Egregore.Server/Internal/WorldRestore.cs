@@ -17,7 +17,13 @@ internal static class WorldRestore
 {
     private const string Journal = "world.db";
 
-    private static readonly string[] GameFolders = ["rooms", SqliteSharedStore.FolderName, EndedRoomFolders.FolderName];
+    private static readonly string[] GameFolders =
+    [
+        "rooms",
+        SqliteSharedStore.FolderName,
+        EndedRoomFolders.FolderName,
+        EndMark.FolderName,
+    ];
 
     /// <param name="from">A backup, or any data folder, also the one to restore.</param>
     /// <param name="data">A new folder, or the game's present one. That is renamed, and nothing in it changes.</param>

@@ -31,10 +31,22 @@ internal sealed class ClosedWorlds(
         // Any node may get the world.
         await requests.AskAsync<bool>(new(NodeOperation.AcceptLoss, world));
         if (world != HostedWorlds.Main)
-            await calls.WakeAsync(world);
+            await WakeAsync(world);
         else if (nodes is not null)
             await nodes.FindAsync(world, CancellationToken.None);
         else if (!await Task.Run(main.TryStart))
             throw new InvalidOperationException($"The main world stays closed: {main.Problem}");
+    }
+
+    private async Task WakeAsync(string room)
+    {
+        try
+        {
+            await calls.WakeAsync(room);
+        }
+        catch (RoomNotFoundException)
+        {
+            // Nothing was left of it, so its name is free.
+        }
     }
 }

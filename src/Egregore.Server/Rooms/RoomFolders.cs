@@ -27,9 +27,11 @@ internal sealed class RoomFolders(ServerOptions options, TimeProvider time, Succ
     /// <summary>The folder that contains all rooms.</summary>
     public string Root => Path.Combine(_options.DataFolder, "rooms");
 
-    /// <summary>The names of all rooms that have a folder.</summary>
+    /// <summary>The names of all rooms that have a folder, or should have one.</summary>
     public IEnumerable<string> Names =>
-        Directory.Exists(Root) ? new DirectoryInfo(Root).EnumerateDirectories().Select(folder => folder.Name) : [];
+        (Directory.Exists(Root) ? new DirectoryInfo(Root).EnumerateDirectories() : [])
+            .Select(folder => folder.Name)
+            .Union(EndMark.NamesIn(_options.DataFolder).Except([EndMark.Main, EndMark.Shared]));
 
     public string FolderOf(string name) => Path.Combine(Root, name);
 
@@ -52,20 +54,27 @@ internal sealed class RoomFolders(ServerOptions options, TimeProvider time, Succ
 
     // The version that this server has taken over from may still change the room.
     protected override StoredRoom? Read(string name) =>
-        RoomNames.IsName(name) && succession?.Running(name) is null && Directory.Exists(FolderOf(name))
-            ? Translated(() => ReadFolder(FolderOf(name)))
+        RoomNames.IsName(name) && succession?.Running(name) is null
+            ? Translated(() => Exists(name) ? ReadFolder(FolderOf(name)) : null)
             : null;
 
     protected override void Write(StoredRoom room) =>
         WriteFile(room, StateFile, JsonSerializer.SerializeToUtf8Bytes(State.Of(room)), syncs: room.IdleSinceMs == 0);
 
-    protected override IJournalStore Open(StoredRoom room) =>
-        WorldStorage.OpenStore(_options with { DataFolder = Translated(() => Prepare(room)) }, time);
+    protected override IJournalStore Open(StoredRoom room)
+    {
+        Translated(() => Prepare(room));
+        return WorldStorage.OpenStore(_options, time, room.Name);
+    }
 
     protected override void Erase(string name) =>
         Translated(() =>
         {
+            // An empty mark fits both a folder and none, whenever the server is killed.
+            using var mark = new EndMark(_options.DataFolder, name);
+            mark.Reset();
             _ended.Add(FolderOf(name), time.GetUtcNow().ToUnixTimeMilliseconds());
+            mark.Delete();
             return name;
         });
 
@@ -89,6 +98,9 @@ internal sealed class RoomFolders(ServerOptions options, TimeProvider time, Succ
         file.SetLength(bytes.Length);
         file.Flush(flushToDisk: syncs);
     }
+
+    /// <summary>A room whose folder is lost still exists, so that it is reported, and does not begin anew.</summary>
+    private bool Exists(string name) => Directory.Exists(FolderOf(name)) || EndMark.Read(_options.DataFolder, name) > 0;
 
     private void WriteFile(StoredRoom room, string file, byte[] bytes, bool syncs) =>
         Translated(() =>

@@ -31,15 +31,8 @@ public static class SqliteBackup
     /// <summary>Copies a journal and verifies the copy. A file that SQLite cannot read is copied as it is.</summary>
     /// <returns>What is wrong with the journal, or null.</returns>
     /// <exception cref="JournalStoreException">The copy has failed for a reason other than damage.</exception>
-    public static string? CopyJournal(string from, string to)
-    {
-        var had = LastGroupOf(from);
-        var problem = CopyAndVerify(from, to, had);
-        // With the lock file, a server reports the same loss for the copy.
-        if (problem is not null && had > 0)
-            File.Copy(from + ".lock", to + ".lock");
-        return problem;
-    }
+    public static string? CopyJournal(string from, string to) =>
+        CopyJournal(from, to, acknowledged: 0, maySleep: false);
 
     /// <summary>Removes a journal's records from a given time onwards. No server may have it open.</summary>
     /// <returns>False if it does not reach back that far, and nothing was changed.</returns>
@@ -100,7 +93,43 @@ public static class SqliteBackup
         }
     }
 
-    private static string? CopyAndVerify(string from, string to, ulong had)
+    /// <inheritdoc cref="CopyJournal(string, string)"/>
+    /// <param name="from">The journal.</param>
+    /// <param name="to">The new file.</param>
+    /// <param name="acknowledged">The number in its <see cref="EndMark"/>.</param>
+    /// <param name="maySleep">Whether it is copied as a file, without opening it, if nobody writes it.</param>
+    internal static string? CopyJournal(string from, string to, ulong acknowledged, bool maySleep)
+    {
+        var had = Math.Max(LastGroupOf(from), acknowledged);
+        var problem = CopyAndVerify(from, to, had, maySleep);
+        // With a lock file, a server reports the same loss for the copy.
+        if (problem is not null && had > 0)
+        {
+            using var lockFile = File.OpenHandle(to + ".lock", FileMode.Create, FileAccess.Write);
+            EndMark.WriteNumber(lockFile, had);
+        }
+
+        return problem;
+    }
+
+    /// <summary>
+    /// A journal without a write-ahead log is whole, and changes only when that log is moved into it.
+    /// </summary>
+    private static bool TryCopyAsleep(string from, string to)
+    {
+        var writtenAt = File.GetLastWriteTimeUtc(from);
+        if (IsAwake())
+            return false;
+        File.Copy(from, to);
+        if (!IsAwake() && File.GetLastWriteTimeUtc(from) == writtenAt)
+            return true;
+        File.Delete(to);
+        return false;
+
+        bool IsAwake() => new FileInfo(from + "-wal") is { Exists: true, Length: > 0 };
+    }
+
+    private static string? CopyAndVerify(string from, string to, ulong had, bool maySleep)
     {
         var problem = "the file is missing or empty";
         // Without a lock file it is a copy, which no server is about to fill.
@@ -108,7 +137,8 @@ public static class SqliteBackup
         {
             try
             {
-                Copy(from, to);
+                if (!maySleep || !TryCopyAsleep(from, to))
+                    Copy(from, to);
                 using var database = new Database(to, readOnly: true, isOffline: true);
                 using var store = new SqliteJournalStore(to, Offline);
                 var last = HasTables(database) ? store.LastStoredGroup : 0;
@@ -137,7 +167,7 @@ public static class SqliteBackup
         try
         {
             using var lockFile = File.OpenRead(journal + ".lock");
-            return SqliteJournalStore.ReadLastGroup(lockFile);
+            return EndMark.ReadNumber(lockFile.SafeFileHandle);
         }
         catch (IOException)
         {

@@ -14,6 +14,9 @@ public sealed record SqliteJournalOptions
 
     /// <summary>The clock that dates each group, so that a restore can cut all journals at one instant.</summary>
     internal TimeProvider? Time { get; init; }
+
+    /// <summary>Gets the number of each group. The journal disposes of it.</summary>
+    internal EndMark? Mark { get; init; }
 }
 
 /// <summary>How a journal is opened.</summary>

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Egregore.World.Journal;
 using Microsoft.Data.Sqlite;
 
@@ -7,7 +6,8 @@ namespace Egregore.Server.Sqlite;
 /// <summary>
 /// A journal in one SQLite file, in WAL mode with synchronous=FULL. Each group is one row and one commit. A lock file
 /// beside it keeps a second server out. That file also holds the number of the last group, because SQLite mistakes an
-/// emptied file for a new one, and a damaged write-ahead log for a shorter one.
+/// emptied file for a new one, and a damaged write-ahead log for a shorter one. A server's journal has an
+/// <see cref="EndMark"/> too, which stays when the whole folder is replaced.
 /// </summary>
 /// <remarks>
 /// Not thread-safe. In the benchmarks, a commit took 187 µs, and 700 µs in SQLite's default journal mode.
@@ -26,6 +26,9 @@ public sealed class SqliteJournalStore : IJournalStore
     private const int PageBytes = 4096;
     private const int LockAttempts = 10;
     private const int LockPauseMs = 20;
+
+    /// <summary>From this version on, a server's journal has its mark.</summary>
+    private const int MarkedVersion = 2;
 
     /// <summary>The size at which the write-ahead log is moved into the database.</summary>
     private const int CheckpointPages = 2_000;
@@ -53,6 +56,8 @@ public sealed class SqliteJournalStore : IJournalStore
     private Database? _connection;
     private ulong _lastGroup;
     private bool _uncertain;
+    private bool _isUpgraded;
+    private bool _isStranger;
     private string? _salvaged;
 
     /// <summary>Opens a journal, or creates an empty one.</summary>
@@ -69,7 +74,7 @@ public sealed class SqliteJournalStore : IJournalStore
         {
             PrivateFolder.Create(Path.GetDirectoryName(_path)!);
             _lock = AcquireLock(_path);
-            _lastGroup = ReadLastGroup(_lock);
+            _lastGroup = Math.Max(EndMark.ReadNumber(_lock.SafeFileHandle), _options.Mark?.Read() ?? 0);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -85,6 +90,10 @@ public sealed class SqliteJournalStore : IJournalStore
     public ulong LastAppended => _lastGroup;
 
     /// <inheritdoc/>
+    public string? Doubt =>
+        _isStranger ? "it was copied in, and this data folder has ended such a world, or never had it" : null;
+
+    /// <inheritdoc/>
     public void Append(ulong group, ReadOnlySpan<byte> bytes)
     {
         var connection = Connection();
@@ -95,6 +104,7 @@ public sealed class SqliteJournalStore : IJournalStore
         var done = false;
         try
         {
+            Upgrade(connection);
             if (_uncertain)
             {
                 // A failed append may have stored its group, which the server has since undone.
@@ -199,7 +209,9 @@ public sealed class SqliteJournalStore : IJournalStore
         Move(_path, damagedPath);
         File.Delete(_path + "-shm");
         _lock?.SetLength(0);
+        _options.Mark?.Reset();
         _lastGroup = 0;
+        _isStranger = false;
         return damagedPath;
     }
 
@@ -207,6 +219,7 @@ public sealed class SqliteJournalStore : IJournalStore
     public void Dispose()
     {
         Close();
+        _options.Mark?.Dispose();
         _lock?.Dispose();
     }
 
@@ -248,15 +261,6 @@ public sealed class SqliteJournalStore : IJournalStore
         }
     }
 
-    /// <summary>The last group that a lock file names; 0: none.</summary>
-    internal static ulong ReadLastGroup(FileStream lockFile)
-    {
-        Span<byte> last = stackalloc byte[sizeof(ulong)];
-        return RandomAccess.Read(lockFile.SafeFileHandle, last, 0) == last.Length
-            ? BinaryPrimitives.ReadUInt64LittleEndian(last)
-            : 0;
-    }
-
     /// <summary>Waits for a moment, since a backup may be reading the file.</summary>
     private static FileStream AcquireLock(string path)
     {
@@ -277,16 +281,8 @@ public sealed class SqliteJournalStore : IJournalStore
     private void WriteLastGroup(ulong group)
     {
         _lastGroup = group;
-        Span<byte> bytes = stackalloc byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes, group);
-        try
-        {
-            RandomAccess.Write(_lock!.SafeFileHandle, bytes, 0);
-        }
-        catch (IOException)
-        {
-            // A full disk. The group itself is stored.
-        }
+        EndMark.WriteNumber(_lock!.SafeFileHandle, group);
+        _options.Mark?.Write(group);
     }
 
     internal static bool IsEmptied(string path) =>
@@ -295,7 +291,7 @@ public sealed class SqliteJournalStore : IJournalStore
     private JournalStoreException Emptied() =>
         new(
             $"the journal {_path} is missing or empty, but it had data. Restore a backup. To begin a new world, "
-                + $"delete {_path}.lock and {_path}-wal"
+                + $"delete {_path}.lock and {_path}-wal, and accept the loss"
         );
 
     private Database Connection()
@@ -364,12 +360,40 @@ public sealed class SqliteJournalStore : IJournalStore
         {
             connection.Execute($"PRAGMA max_page_count = {Math.Max(8, _options.JournalSizeBytesMax / PageBytes)}");
         }
-        if (version == 0 && _lastGroup > 0 && connection.Path == _path)
+        if (connection.Path != _path)
+        {
+            connection.Upgrade(Steps);
+            return;
+        }
+
+        if (version == 0 && EndMark.ReadNumber(_lock!.SafeFileHandle) > 0)
         {
             connection.DisableCheckpointOnClose();
             throw Emptied();
         }
+
+        _isStranger = version >= MarkedVersion && _options.Mark is { IsUnknown: true };
+        _isUpgraded = false;
+        if (version == 0)
+            Upgrade(connection);
+    }
+
+    /// <summary>Only a write upgrades the file, so a start that is refused leaves it to the earlier release.</summary>
+    private void Upgrade(Database connection)
+    {
+        if (_isUpgraded)
+            return;
+        try
+        {
+            _options.Mark?.Create();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new JournalStoreException($"{_options.Mark!.Location} cannot be written: {e.Message}", e);
+        }
+
         connection.Upgrade(Steps);
+        _isUpgraded = true;
     }
 
     private void Close()

@@ -10,7 +10,8 @@ namespace Egregore.Server.Sqlite;
 /// </remarks>
 /// <param name="folder">The folder of the file.</param>
 /// <param name="isReadOnly">Whether it only reads, so that a server may be running.</param>
-internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) : ISharedStore
+/// <param name="mark">Gets each position, and keeps an older file from opening. It is disposed of with this.</param>
+internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false, EndMark? mark = null) : ISharedStore
 {
     /// <summary>The name of its folder inside the data folder.</summary>
     public const string FolderName = "shared";
@@ -48,6 +49,10 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
         get => _isCluster;
         set => _isCluster = value;
     }
+
+    /// <summary>The shared tables of a data folder, for writing.</summary>
+    public static SqliteSharedStore Of(string dataFolder) =>
+        new(FolderIn(dataFolder), mark: new EndMark(dataFolder, EndMark.Shared));
 
     public static string FolderIn(string dataFolder) => Path.Combine(dataFolder, FolderName);
 
@@ -120,6 +125,7 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
     public void Dispose()
     {
         Close();
+        mark?.Dispose();
         _lease.Dispose();
     }
 
@@ -181,13 +187,15 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
                 .Select(row => new SharedEntry((byte[])row[0], (byte[])row[1])),
         ];
 
-    private static void Commit(
+    private void Commit(
         Database connection,
         LogRecord record,
         IEnumerable<SharedEntry> entries,
         long keepsLogFrom,
         IEnumerable<KeyRange>? deleted = null
-    ) =>
+    )
+    {
+        mark?.Create();
         connection.Transaction(() =>
         {
             foreach (var range in deleted ?? [])
@@ -197,6 +205,8 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
             connection.Execute("INSERT INTO log VALUES (?1, ?2, ?3)", record.Position, record.End, record.Bytes);
             connection.Execute("DELETE FROM log WHERE start < ?1", keepsLogFrom);
         });
+        mark?.Write((ulong)record.End);
+    }
 
     private static void Write(Database connection, SharedEntry entry)
     {
@@ -222,8 +232,15 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
         if (_connection is not null)
             return _connection;
         CheckFolder(folder);
-        if (!creates && !File.Exists(_path))
-            return null;
+        // Before the position, since another process may be writing.
+        var acknowledged = (long)(mark?.Read() ?? 0);
+        if (!File.Exists(_path))
+        {
+            RequirePosition(0, acknowledged);
+            if (!creates)
+                return null;
+        }
+
         if (!isReadOnly)
             PrivateFolder.Create(folder);
         var connection = new Database(_path, isReadOnly);
@@ -232,6 +249,12 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
             Steps.Check(_path, connection.Version);
             if (!isReadOnly)
                 Prepare(connection);
+            if (acknowledged > 0 && connection.Scalar(PositionSql) is var position && position < acknowledged)
+            {
+                connection.DisableCheckpointOnClose();
+                RequirePosition(position, acknowledged);
+            }
+
             // It shows that there was data, if the file is lost.
             if (!isReadOnly && !File.Exists(_path + ".lock"))
                 File.WriteAllText(_path + ".lock", "1");
@@ -244,6 +267,20 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false) 
                 throw new JournalStoreException(exception.Message, exception);
             throw;
         }
+    }
+
+    private void RequirePosition(long position, long acknowledged)
+    {
+        if (position >= acknowledged)
+            return;
+        throw new JournalStoreException(
+            $"{_path} has lost changes: it is missing, its write-ahead log is damaged, or it was replaced by an older "
+                + "file. The rooms would keep what it has forgotten. Restore a backup with egregore restore. To go on "
+                + $"without those changes, delete {mark!.Location}",
+            damaged: true,
+            full: false,
+            new InvalidDataException()
+        );
     }
 
     private static void Prepare(Database connection)

@@ -17,8 +17,8 @@ public interface IJournalStore : IDisposable
     /// </summary>
     ulong LastAppended => 0;
 
-    /// <summary>Whether it may have lost its last groups, as in a failover, until it is set aside.</summary>
-    bool MayBeBehind => false;
+    /// <summary>Why it may lack its last groups, as after a failover, until it is set aside; otherwise null.</summary>
+    string? Doubt => null;
 
     /// <summary>
     /// Appends a group; on return it survives a power cut. Group numbers increase by one; a group left over from a

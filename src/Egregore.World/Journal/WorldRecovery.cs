@@ -301,9 +301,9 @@ public static class WorldRecovery
             var sharedGroup = recovery.Pending is [{ Group: > 2 and var group }, ..] ? group - 2 : 0;
             _lastGroup = Math.Max(_lastGroup, Math.Max(store.LastAppended, sharedGroup));
             var isWhole = !_stopped && Position.NextGroup > _lastGroup;
-            if (isWhole && store.MayBeBehind)
+            if (isWhole && store.Doubt is { } doubt)
             {
-                Stop(new(Position.NextGroup, Position.Transaction + 1, -1, "a failover has lost its node's writes"));
+                Stop(new(Position.NextGroup, Position.Transaction + 1, -1, doubt));
                 Loss = new JournalLoss(Transactions: 0, IsExact: false);
             }
 

@@ -61,7 +61,7 @@ public sealed class RefillTests : IDisposable
         Assert.Equal([7], BytesOf(a.Open("ended")));
         Assert.Equal("10.0.0.1", a.Rooms.Find("ended")!.Address);
         Assert.Equal(29, await a.Bank.ReadAsync(sql => sql.Find<long>($"SELECT n FROM coins")));
-        Assert.False(taken.MayBeBehind);
+        Assert.Null(taken.Doubt);
         Assert.Empty(_givenUp);
     }
 
@@ -88,7 +88,7 @@ public sealed class RefillTests : IDisposable
         kept.Append(2, [2]);
 
         Assert.Equal([1, 2], BytesOf(kept));
-        Assert.False(kept.MayBeBehind);
+        Assert.Null(kept.Doubt);
         var error = Assert.Throws<JournalStoreException>(() => WorldRecovery.Open(definition, a.Open("lost")));
         Assert.Contains("transactions may be missing", error.Message);
         WorldRecovery.Open(definition, a.Open("lost"), recovery: new RecoveryOptions { AcceptsLoss = true });
@@ -112,7 +112,7 @@ public sealed class RefillTests : IDisposable
         FailOver();
         Assert.True(SpinWait.SpinUntil(() => !_givenUp.IsEmpty, Patience.Time));
 
-        Assert.True((await NodeAsync("http://a")).Open("large").MayBeBehind);
+        Assert.NotNull((await NodeAsync("http://a")).Open("large").Doubt);
     }
 
     public void Dispose()

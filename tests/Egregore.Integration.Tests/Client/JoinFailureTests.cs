@@ -40,6 +40,7 @@ public sealed partial class JoinFailureTests
         );
         await server.StopAsync();
         Directory.Delete(server.FileOf($"data/rooms/{ada.Room}"), recursive: true);
+        File.Delete(server.FileOf($"data/acknowledged/{ada.Room}"));
         var call = ada.CallAsync(CoinRush.Calls.Take(0));
         await server.StartAgainAsync();
 

@@ -94,6 +94,32 @@ public sealed class StoredDataTests : IDisposable
         Assert.Equal(notes, (await server.Services.GetRequiredService<EgregoreWorlds>().RowsAsync<Diary>()).Count);
     }
 
+    /// <summary><c>acknowledged-1.zip</c> has the marks of this folder after a server has written to it.</summary>
+    [Fact]
+    public async Task Stored_marks_tell_that_the_folder_is_older_than_they_are()
+    {
+        ZipFile.ExtractToDirectory(Fixture("acknowledged-1.zip"), Data);
+
+        var refusal = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => StartAsync());
+        Assert.Contains("tables.db has lost changes", refusal.Message, StringComparison.Ordinal);
+
+        File.Delete($"{Data}/acknowledged/(shared)");
+        await using var server = await StartAsync();
+        Assert.Contains("missing", server.Services.GetRequiredService<Server.Hosting.MainWorld>().Problem);
+    }
+
+    [Fact]
+    public async Task A_refused_game_leaves_the_journals_to_the_earlier_release()
+    {
+        await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => StartAsync(new Unfit.Homestead()));
+
+        foreach (var file in (string[])["world.db", "rooms/meadow/world.db", "shared/tables.db"])
+        {
+            using var database = new Server.Sqlite.Database($"{Data}/{file}", readOnly: true);
+            Assert.Equal((file, 1), (file, database.Version));
+        }
+    }
+
     [Fact]
     public async Task Accounts_the_ledger_and_sanctions_have_their_records()
     {
@@ -162,7 +188,7 @@ public sealed class StoredDataTests : IDisposable
     private async Task AssertRefusedAsync(string file, string writer)
     {
         var before = Hashes();
-        var refusal = await Assert.ThrowsAsync<EgregoreEnvironmentException>(StartAsync);
+        var refusal = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => StartAsync());
         Assert.Matches($"data/{file}.* was written by {writer}", refusal.Message.Replace('\\', '/'));
         Assert.Equal(before, Hashes());
 
@@ -175,14 +201,15 @@ public sealed class StoredDataTests : IDisposable
     }
 
     /// <summary>Starts two days after the data was written, since rooms and sanctions expire.</summary>
-    private Task<EgregoreServer> StartAsync()
+    private Task<EgregoreServer> StartAsync(Game? game = null)
     {
+        game ??= new Homestead();
         var time = new ManualTime();
         time.Advance(Written.AddDays(2) - time.GetUtcNow());
         string[] settings = ["Payments:Provider=Manual", "Payments:Instructions=By bank.", "Url=http://127.0.0.1:0"];
         var configuration = new ConfigurationBuilder().AddCommandLine([.. settings.Select(one => "Egregore:" + one)]);
-        var options = ServerOptions.Read(configuration.Build(), ServerModules.Of(new Homestead()), "");
-        return EgregoreServer.StartAsync(new Homestead(), options with { DataFolder = Data, Log = false }, services =>
+        var options = ServerOptions.Read(configuration.Build(), ServerModules.Of(game), "");
+        return EgregoreServer.StartAsync(game, options with { DataFolder = Data, Log = false }, services =>
             services.AddSingleton<TimeProvider>(time)
         );
     }

@@ -66,8 +66,10 @@ internal sealed class PgJournalStore : IJournalStore
     public static PgJournalStore OpenToRead(NpgsqlDataSource data, string world) =>
         new(new RedoLog(data), world, node: "", retries: false);
 
-    public bool MayBeBehind =>
-        _epoch is not null && Read("SELECT 1 FROM world WHERE name = @World AND is_behind").Any();
+    public string? Doubt =>
+        _epoch is not null && Read("SELECT 1 FROM world WHERE name = @World AND is_behind").Any()
+            ? "a failover has lost its node's writes"
+            : null;
 
     public void Append(ulong group, ReadOnlySpan<byte> bytes) =>
         Write(
