@@ -76,16 +76,9 @@ public sealed class StoreAttackTests
     {
         var (ada, eve, id) = (Established("Ada"), _world.Join("Eve"), AddAsset(1));
         Assert.Contains("does not have this asset", Report(eve, new string('1', 64)));
+        PeerId[] known = [.. Enumerable.Repeat(ada.Id, 19), eve.Id, eve.Id];
         for (ulong i = 1; i <= 2_000; i++)
-            _world.Call(
-                Calls.AddAssetReport(
-                    i,
-                    i < 20 ? ada.Id
-                        : i < 22 ? eve.Id
-                        : new(i, i),
-                    "Junk."
-                )
-            );
+            _world.Call(Calls.AddAssetReport(i, i <= 21 ? known[i - 1] : new(i, i), "Junk."));
         // However many reports the others have filed, each player has a quota.
         Assert.Equal("", Report(eve, id));
         Assert.Equal("", Report(ada, id));
