@@ -11,6 +11,9 @@ internal sealed record ScriptAction(int Weight, Action<Turn> Play)
     /// <summary>Only games with these features have it.</summary>
     public Features Needs { get; init; }
 
+    /// <summary>Games with one of these features lack it.</summary>
+    public Features Excludes { get; init; }
+
     /// <summary>Whether every script has it.</summary>
     public bool IsEssential { get; init; }
 }
@@ -243,6 +246,10 @@ internal static class Actions
             Call(6, (turn, token) => Snipers.Calls.Shoot(token, turn.Player()), Features.LagCompensation),
             Call(3, (_, token) => Lottery.Calls.Buy(token), Features.AutoKeys),
             Call(3, (turn, token) => Flocks.Calls.Herd(token, turn.Number(0, 20)), Features.Crowds),
+            Call(2, (_, token) => Flocks.Calls.Sow(token), Features.Crowds) with
+            {
+                Excludes = Features.TightBudgets,
+            },
             Call(8, (turn, token) => FirstArchive.Calls.Archive(token, turn.Number(0, 6_000)), Features.Migrations),
         ];
 

@@ -15,11 +15,13 @@ internal sealed class Run
 
     private readonly Stage _stage;
     private readonly RunLog _log;
+    private readonly DeterministicRandom _random;
 
     private Run(Script script, RunLog log)
     {
         _stage = new Stage(script.Seed, script.Features, log);
         _log = log;
+        _random = new(script.Seed);
     }
 
     /// <summary>The same script always gives the same log.</summary>
@@ -75,6 +77,9 @@ internal sealed class Run
         _log.Fail(_stage.Ledger.Check(server) ?? ArchiveChecker.Check(server) ?? server.FindDistantZone());
         if (_log.Failure is not null)
             return;
+        ProbePromises(server, agreement);
+        if (_log.Failure is not null)
+            return;
         if (_stage.Features.Has(Features.Months))
             PassMonths(server);
         _log.Tell("(the last kill)");
@@ -83,10 +88,35 @@ internal sealed class Run
         _log.Fail(ReplayChecker.CheckRecovery(before, server) ?? ReplayChecker.CheckJournals(_stage.World));
     }
 
+    /// <summary>These checks take time, so a run has only some of them.</summary>
+    private void ProbePromises(ServerRows server, AgreementChecker agreement)
+    {
+        _log.Tell("(somebody chats)");
+        _log.Fail(ChatChecker.Check(_stage, _random));
+        if (_random.Chance(1, 2))
+        {
+            _log.Tell("(strangers break the protocol)");
+            _log.Fail(ProtocolChecker.Check(_stage.World, room: "", _random));
+            Eventually(() => SeatChecker.CheckCalm(server));
+        }
+        else
+        {
+            _log.Tell("(a planned stop)");
+            var stop = new StopChecker(_stage, server);
+            _stage.Machine.Restart(kill: false, downSeconds: 0);
+            Eventually(stop.Check);
+            foreach (var device in _stage.HonestDevices)
+                Eventually(() => agreement.Check(device));
+        }
+
+        Eventually(() => server.FindPlayerInTransit() ?? server.FindUnstoredTransaction());
+    }
+
     private void PassMonths(ServerRows server)
     {
         _log.Tell("(months pass)");
         _stage.Skip(TimeSpan.FromDays(LastDays));
+        _log.Fail(server.FindAwakeRoom());
         _log.Fail(TimerChecker.CheckLongTimers(server));
         Eventually(() => server.FindPlayerInTransit() ?? server.FindUnstoredTransaction());
         _log.Fail(_stage.Ledger.Check(server));

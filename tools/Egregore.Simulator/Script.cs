@@ -23,7 +23,7 @@ internal sealed record Script(ulong Seed, Features Features, Step[] Steps)
         var random = new DeterministicRandom(seed);
         var features = Matrix.Draw(random);
         var urn = Actions
-            .All.Where(action => features.Has(action.Needs))
+            .All.Where(action => features.Has(action.Needs) && (features & action.Excludes) == 0)
             .SelectMany(action => Enumerable.Repeat(action, action.Weight * Favour(action)))
             .ToArray();
         var steps = Enumerable

@@ -14,6 +14,7 @@ internal sealed class Stage
     private const int ExtraCount = 17;
     private const string HostileAddress = "198.19.0.1";
 
+    private readonly Game _limits;
     private (Backup Data, long[] Calls, int EndedRooms)? _backup;
 
     public Stage(ulong seed, Features features, RunLog log)
@@ -23,6 +24,7 @@ internal sealed class Stage
         Ledger = new Ledger(log);
         Courier = new Courier(seed, Ledger, log);
         Machine = new Machine(seed, features, Courier, log);
+        _limits = World.NewGame();
         EndedRooms = new EndedRooms(World, log);
         Operator = new Operator(World, Ledger, log);
         var extras = features.Has(Features.LargeRooms) ? ExtraCount : 0;
@@ -85,7 +87,7 @@ internal sealed class Stage
         }
 
         foreach (var world in World.Server?.Running ?? [])
-            Log.Fail(SessionChecker.CheckRunning(world));
+            Log.Fail(SessionChecker.CheckRunning(world) ?? SeatChecker.CheckRunning(world, _limits));
         CountCrossings();
     }
 

@@ -158,6 +158,7 @@ internal sealed class AgreementChecker(TestWorld test, Features features, Operat
             // Only a body at rest is exact.
             ?? Compare(ServerRows.In<Crates.Crate>(client).Where(IsAtRest), crates.Values, _ => false)
             ?? Part<Economy.Pile>(pile => IsNear(pile.At))
+            ?? Part<Flocks.Blade>(blade => IsNear(blade.At))
             ?? Part<Foragers.Berry>(berry => IsNear(berry.At))
             ?? Part<Timers.Tree>(tree => IsNear(tree.At))
             ?? Part<Optics.Bubble>(one => sights.Exists(by => by.SeesRow(one.At, WorldLimits.RangeDefault, one.Radius)))

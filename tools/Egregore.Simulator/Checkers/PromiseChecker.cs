@@ -39,11 +39,15 @@ internal sealed class PromiseChecker
             RecordKind.Action when reducer is not null => CheckServersCall(reducer),
             RecordKind.Scheduled => CheckTimer(record),
             RecordKind.Connect when IsClosed => (Property.Refusal, "somebody has joined a closed room"),
+            RecordKind.Connect when IsBanned(record) => (Property.Refusal, "a banned player has joined"),
             _ => null,
         };
         if (problem is var (property, summary))
             _failure ??= new Failure(property, summary, $"transaction {record.Transaction}, {name}");
     }
+
+    private bool IsBanned(in RecordView record) =>
+        _rows.Table<KeptBan, PeerId>().Find(record.Sender)?.Until > record.WorldTimeMs;
 
     private (Property, string)? CheckPlayersCall(in RecordView record, ReducerDefinition reducer)
     {

@@ -81,6 +81,12 @@ internal sealed class ServerRows(TestWorld test, EndedRooms? ended = null)
             .Select(name => new Failure(Property.Liveness, "a world does not open again", $"'{name}'"))
             .FirstOrDefault();
 
+    /// <summary>Call it after a long time without players, before anything opens the rooms.</summary>
+    public Failure? FindAwakeRoom() =>
+        test.Server!.Running.Where(world => world.Settings.IsRoom && world.Sessions.All.Length == 0)
+            .Select(world => new Failure(Property.Liveness, "an empty room never sleeps", $"'{world.Name}'"))
+            .FirstOrDefault();
+
     /// <summary>Players open the zones of the map, and those next to them. Attackers' cameras go anywhere.</summary>
     public Failure? FindDistantZone() =>
         test

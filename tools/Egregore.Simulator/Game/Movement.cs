@@ -170,6 +170,23 @@ internal sealed partial class Flocks : GameSystem
         [Private] int StepsLeft
     );
 
+    /// <summary>So many that a joining player gets them in slices.</summary>
+    [Table(Name = "Lawn", Durable = false, Range = Economy.PileRange)]
+    public partial record Blade([Key] int Id, [Cell] Position At, long Token);
+
+    /// <summary>The first call sows the whole lawn, and later ones move a part of it.</summary>
+    [Reducer]
+    private static void Sow(ReducerContext ctx, long token)
+    {
+        const int Blades = 4_400;
+        Economy.Record(ctx, token);
+        for (var id = 0; id < Blades; id += Lawn.Count < Blades ? 1 : 40)
+        {
+            var at = Position.At(MatrixGame.Spawn.X - ((id + token) % 20), MatrixGame.Spawn.Y - (id % 19));
+            Lawn.Put(new Blade(id, at, token));
+        }
+    }
+
     [Reducer]
     private static void Herd(ReducerContext ctx, long token, int steps)
     {

@@ -1,0 +1,51 @@
+using Egregore.Simulator.Devices;
+
+namespace Egregore.Simulator.Checkers;
+
+/// <summary>Checks what a planned stop keeps besides durable rows: sessions, positions and non-durable rows.</summary>
+internal sealed class StopChecker
+{
+    // After an outage, a player's last inputs are caught up, and one of them may have come too late before.
+    private const double PositionErrorMax = 1.5;
+
+    private readonly Stage _stage;
+    private readonly ServerRows _server;
+    private readonly (HonestDevice Device, ulong Session, Position? At)[] _players;
+    private readonly HashSet<(string, long)> _sheep;
+
+    /// <summary>Notes the state. Call it only while there are no faults, and players stand still.</summary>
+    public StopChecker(Stage stage, ServerRows server)
+    {
+        _stage = stage;
+        _server = server;
+        _players =
+        [
+            .. from device in stage.HonestDevices
+            where device.IsPlaying
+            select (device, device.Player!.ClientCore.Session, PositionOf(device)),
+        ];
+        _sheep = Sheep();
+    }
+
+    public Failure? Check()
+    {
+        foreach (var (device, session, at) in _players.Where(player => player.Device.IsIn))
+        {
+            if (!device.IsPlaying || device.Player!.ClientCore.Session != session)
+                return new(Property.Durability, "a planned stop has ended a session", device.Name);
+            var now = PositionOf(device);
+            if (at is { } before && !(now?.DistanceTo(before) <= PositionErrorMax))
+                return new(Property.Durability, "a planned stop has moved a player", $"{device.Name}: {at}, {now}");
+        }
+
+        // A room without players may have ended meanwhile.
+        var lost = _sheep.Except(Sheep()).Where(one => _players.Any(player => player.Device.WorldName == one.Item1));
+        return lost.Any() ? new(Property.Durability, "a planned stop has lost rows", string.Join(", ", lost)) : null;
+    }
+
+    private Position? PositionOf(HonestDevice device) =>
+        _stage.Features.Has(Features.Motion) ? _stage.World.PositionOf(device.Id, device.WorldName) : null;
+
+    private HashSet<(string, long)> Sheep() =>
+        [.. _server.Living<Flocks.Sheep>().Select(one => (one.World, one.Row.Id))];
+}
