@@ -246,9 +246,10 @@ internal static class Actions
             Call(6, (turn, token) => Snipers.Calls.Shoot(token, turn.Player()), Features.LagCompensation),
             Call(3, (_, token) => Lottery.Calls.Buy(token), Features.AutoKeys),
             Call(3, (turn, token) => Flocks.Calls.Herd(token, turn.Number(0, 20)), Features.Crowds),
-            Call(2, (_, token) => Flocks.Calls.Sow(token), Features.Crowds) with
+            Call(4, (_, token) => Flocks.Calls.Sow(token), Features.Crowds) with
             {
                 Excludes = Features.TightBudgets,
+                IsEssential = true,
             },
             Call(8, (turn, token) => FirstArchive.Calls.Archive(token, turn.Number(0, 6_000)), Features.Migrations),
         ];

@@ -9,7 +9,7 @@ internal static class SeatChecker
     public static Failure? CheckRunning(WorldAuthority world, Game game) =>
         FindExcess(world, game) is { } problem ? new(Property.Refusal, problem, $"'{world.Name}'") : null;
 
-    /// <summary>Without faults, each grace period ends, and a room's listing shows just those who are there.</summary>
+    /// <summary>Without faults, each grace period ends, and a room's listing shows just its present players.</summary>
     public static Failure? CheckCalm(ServerRows server) =>
         server
             .Worlds.Select(one =>
