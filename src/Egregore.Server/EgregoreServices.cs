@@ -62,6 +62,7 @@ public static class EgregoreServices
     {
         if (options.Problem() is { } problem)
             throw new EgregoreEnvironmentException(problem);
+        Internal.UnfinishedCopy.CheckBeforeStart(options);
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton(options);
         services.TryAddSingleton(game);

@@ -36,7 +36,7 @@ internal static class ConsoleCommands
             result => $"console/rooms/{Escape(result.GetValue(world))}/accept-loss",
             print: (result, _) =>
                 result.InvocationConfiguration.Output.WriteLine(
-                    $"{result.GetValue(world)} is open again. Shared rows keep what the lost transactions did to them."
+                    $"{result.GetValue(world)} goes on without the lost transactions. Shared rows keep their effects."
                 )
         );
     }

@@ -16,7 +16,7 @@ public static class WorldBackup
 
     /// <summary>Copies a data folder, even while a server uses it.</summary>
     /// <param name="from">The data folder, or an earlier copy.</param>
-    /// <param name="to">The new folder. It appears only when the copy is complete.</param>
+    /// <param name="to">A new or empty folder. The data appears only when the copy is complete.</param>
     /// <param name="until">
     /// Omits everything after this time, for point-in-time recovery. Default null: copies everything.
     /// </param>
@@ -37,23 +37,24 @@ public static class WorldBackup
         bool dropsRooms = false
     )
     {
+        UnfinishedCopy.Refuse(from);
         if (!File.Exists(Path.Combine(from, "world.db")))
             throw new EgregoreEnvironmentException($"there is no world in {from}");
-        if (Directory.Exists(to) || File.Exists(to))
-            throw new EgregoreEnvironmentException($"{to} already exists; specify a new folder");
-        var part = Path.TrimEndingDirectorySeparator(Path.GetFullPath(to)) + ".part";
+        if (File.Exists(to) || (Directory.Exists(to) && Directory.EnumerateFileSystemEntries(to).Any()))
+            throw new EgregoreEnvironmentException($"{to} already exists; move it away, or specify a new folder");
+        var part = Path.TrimEndingDirectorySeparator(Path.GetFullPath(to)) + UnfinishedCopy.PartSuffix;
         try
         {
             Clear(part);
+            UnfinishedCopy.Begin(part);
             List<string> rooms = [];
             List<(string Journal, string Problem)> damaged = [];
             // Players and regions move between zones, so copies from different moments could lose or duplicate them.
             var shared = Path.Combine(SqliteSharedStore.FolderIn(from), SqliteSharedStore.FileName);
             SqliteSharedStore.CheckFolder(SqliteSharedStore.FolderIn(from));
-            var acknowledged = (long)EndMark.Read(from, EndMark.Shared);
+            var acknowledged = new EndMark(from, EndMark.Shared).Read();
             var ends = SqliteBackup.FindEnds(() => ZoneJournals(from).Append(shared).Where(File.Exists));
-            if (ends.GetValueOrDefault(shared) < acknowledged)
-                damaged.Add((shared, "it has lost changes"));
+            var lostPosition = (ulong)ends.GetValueOrDefault(shared) < acknowledged ? acknowledged : 0;
             string[] own = [SqliteSharedStore.FolderName, EndedRoomFolders.FolderName, EndMark.FolderName];
             CopyFolder(from, part, until, rooms, damaged, own);
             if (rooms.Remove(Path.GetFileName(part)) || rooms.Exists(RoomNames.IsZone))
@@ -97,7 +98,11 @@ public static class WorldBackup
                 );
             }
 
+            damaged.AddRange(MarkProblems.Pass(from, part, lostPosition));
             Flush(part);
+            UnfinishedCopy.End(part);
+            if (Directory.Exists(to))
+                Directory.Delete(to);
             Directory.Move(part, to);
             return
             [
@@ -204,7 +209,7 @@ public static class WorldBackup
     private static string? CopyJournal(string folder, string to)
     {
         var data = DataOf(folder);
-        var acknowledged = EndMark.Read(data ?? folder, data is null ? EndMark.Main : Path.GetFileName(folder));
+        var acknowledged = new EndMark(data ?? folder, data is null ? EndMark.Main : Path.GetFileName(folder)).Read();
         var maySleep = data is not null && !IsZone(folder);
         return SqliteBackup.CopyJournal(Path.Combine(folder, "world.db"), to, acknowledged, maySleep);
     }

@@ -35,6 +35,10 @@ internal static class WorldRestore
         data = Path.TrimEndingDirectorySeparator(data);
         try
         {
+            // An earlier restore was interrupted between its two renamings.
+            var next = data + UnfinishedCopy.RestoringSuffix;
+            if (!Path.Exists(data) && Directory.Exists(next) && !UnfinishedCopy.Is(next))
+                Directory.Move(next, data);
             return IsSameGame(from, data)
                 ? Replace(from, data, until, dropsRooms)
                 : Create(from, data, until, dropsRooms);
@@ -62,7 +66,7 @@ internal static class WorldRestore
 
     private static RestoreReport Replace(string from, string data, DateTimeOffset? until, bool dropsRooms)
     {
-        var next = $"{data}.restoring";
+        var next = data + UnfinishedCopy.RestoringSuffix;
         var replaced = Enumerable
             .Range(1, int.MaxValue)
             .Select(n => $"{data}.replaced-{n}")
@@ -71,10 +75,12 @@ internal static class WorldRestore
         if (Directory.Exists(next))
             Directory.Delete(next, recursive: true);
         var problems = WorldBackup.Copy(from, next, until, dropsRooms);
+        UnfinishedCopy.Begin(next);
         // As files, since a ledger takes SQLite's copy of itself for an outdated one.
         foreach (var entry in new DirectoryInfo(data).EnumerateFileSystemInfos().Where(entry => !IsOfGame(entry.Name)))
             CopyOver(entry, next);
         MarkRewound(next);
+        UnfinishedCopy.End(next);
         RequireStopped(data);
         Directory.Move(data, replaced);
         Directory.Move(next, data);

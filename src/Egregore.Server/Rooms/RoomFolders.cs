@@ -31,7 +31,7 @@ internal sealed class RoomFolders(ServerOptions options, TimeProvider time, Succ
     public IEnumerable<string> Names =>
         (Directory.Exists(Root) ? new DirectoryInfo(Root).EnumerateDirectories() : [])
             .Select(folder => folder.Name)
-            .Union(EndMark.NamesIn(_options.DataFolder).Except([EndMark.Main, EndMark.Shared]));
+            .Union(EndMark.RoomsIn(_options.DataFolder));
 
     public string FolderOf(string name) => Path.Combine(Root, name);
 
@@ -71,7 +71,7 @@ internal sealed class RoomFolders(ServerOptions options, TimeProvider time, Succ
         Translated(() =>
         {
             // An empty mark fits both a folder and none, whenever the server is killed.
-            using var mark = new EndMark(_options.DataFolder, name);
+            var mark = new EndMark(_options.DataFolder, name);
             mark.Reset();
             _ended.Add(FolderOf(name), time.GetUtcNow().ToUnixTimeMilliseconds());
             mark.Delete();
@@ -100,7 +100,8 @@ internal sealed class RoomFolders(ServerOptions options, TimeProvider time, Succ
     }
 
     /// <summary>A room whose folder is lost still exists, so that it is reported, and does not begin anew.</summary>
-    private bool Exists(string name) => Directory.Exists(FolderOf(name)) || EndMark.Read(_options.DataFolder, name) > 0;
+    private bool Exists(string name) =>
+        Directory.Exists(FolderOf(name)) || new EndMark(_options.DataFolder, name).Read() > 0;
 
     private void WriteFile(StoredRoom room, string file, byte[] bytes, bool syncs) =>
         Translated(() =>

@@ -5,24 +5,22 @@ namespace Egregore.Server.Sqlite;
 
 /// <summary>
 /// How far a journal or the shared tables have come, in a file outside their own folder. So it still tells when that
-/// folder is lost, or replaced by an older copy. Not thread-safe.
+/// folder is lost, or replaced by an older copy.
 /// </summary>
 /// <remarks>
 /// Its existence is durable, but not its number: after a power cut that may be too low, which only weakens the check.
 /// </remarks>
 /// <param name="dataFolder">The server's data folder.</param>
 /// <param name="name">A room, a zone, <see cref="Main"/> or <see cref="Shared"/>.</param>
-internal sealed class EndMark(string dataFolder, string name) : IDisposable
+internal sealed class EndMark(string dataFolder, string name)
 {
-    /// <summary>In the data folder. Without it, as in a backup, all journals count as they are.</summary>
+    /// <summary>In the data folder. Without it, as in a sound backup, all journals count as they are.</summary>
     public const string FolderName = "acknowledged";
 
     public const string Main = "(main)";
     public const string Shared = "(shared)";
 
     private static readonly Lock Adopting = new();
-
-    private SafeFileHandle? _file;
 
     public string Location => Path.Combine(Folder, name);
 
@@ -31,20 +29,13 @@ internal sealed class EndMark(string dataFolder, string name) : IDisposable
 
     private string Folder => Path.Combine(dataFolder, FolderName);
 
-    /// <summary>The names of all marks in a data folder.</summary>
-    public static IEnumerable<string> NamesIn(string dataFolder) =>
+    /// <summary>The rooms and zones that have marks in a data folder.</summary>
+    public static IEnumerable<string> RoomsIn(string dataFolder) =>
         new DirectoryInfo(Path.Combine(dataFolder, FolderName)) is { Exists: true } folder
-            ? folder.EnumerateFiles().Select(file => file.Name)
+            ? folder.EnumerateFiles().Select(file => file.Name).Except([Main, Shared])
             : [];
 
     /// <summary>A journal's last group, or the position of the shared tables; 0 if that is not known.</summary>
-    public static ulong Read(string dataFolder, string name)
-    {
-        using var mark = new EndMark(dataFolder, name);
-        return mark.Read();
-    }
-
-    /// <inheritdoc cref="Read(string, string)"/>
     public ulong Read()
     {
         try
@@ -62,38 +53,37 @@ internal sealed class EndMark(string dataFolder, string name) : IDisposable
     /// <exception cref="IOException">It cannot be created.</exception>
     public void Create()
     {
-        if (_file is not null)
+        if (File.Exists(Location))
             return;
         Adopt();
-        var isNew = !File.Exists(Location);
-        _file = Open(FileMode.OpenOrCreate, FileAccess.Write);
-        if (isNew)
-            RandomAccess.FlushToDisk(_file);
+        using var file = Open(FileMode.OpenOrCreate, FileAccess.Write);
+        RandomAccess.FlushToDisk(file);
     }
 
-    /// <summary>Call it when that number is durable.</summary>
-    public void Write(ulong end) => WriteNumber(_file!, end);
+    /// <summary>Call it when that number is durable. The file does not stay open, since each room has one.</summary>
+    public void Write(ulong end)
+    {
+        try
+        {
+            using var file = Open(FileMode.OpenOrCreate, FileAccess.Write);
+            WriteNumber(file, end);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // What it counts is stored.
+        }
+    }
 
     /// <summary>Forgets the number, so that any journal counts, or none.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     public void Reset()
     {
         Create();
-        RandomAccess.SetLength(_file!, 0);
+        Open(FileMode.Truncate, FileAccess.Write).Dispose();
     }
 
     /// <summary>Call it after <see cref="Reset"/>, when the journal is gone.</summary>
-    public void Delete()
-    {
-        Dispose();
-        File.Delete(Location);
-    }
-
-    public void Dispose()
-    {
-        _file?.Dispose();
-        _file = null;
-    }
+    public void Delete() => File.Delete(Location);
 
     /// <summary>The number in a mark, or in a journal's lock file; 0: none.</summary>
     internal static ulong ReadNumber(SafeFileHandle file)

@@ -15,7 +15,7 @@ public sealed record SqliteJournalOptions
     /// <summary>The clock that dates each group, so that a restore can cut all journals at one instant.</summary>
     internal TimeProvider? Time { get; init; }
 
-    /// <summary>Gets the number of each group. The journal disposes of it.</summary>
+    /// <summary>Gets the number of each group.</summary>
     internal EndMark? Mark { get; init; }
 }
 

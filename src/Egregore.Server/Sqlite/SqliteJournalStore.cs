@@ -24,11 +24,15 @@ public sealed class SqliteJournalStore : IJournalStore
         "SELECT max((SELECT coalesce(max(number), 0) FROM groups), "
         + "(SELECT coalesce(max(number), 1) - 1 FROM snapshots))";
     private const int PageBytes = 4096;
+    internal const string StrangerProblem =
+        "it was copied in, and this data folder has ended such a room, or never had it. If it has paid out, it would "
+        + "pay again, so delete its folder instead of accepting the loss";
+
     private const int LockAttempts = 10;
     private const int LockPauseMs = 20;
 
     /// <summary>From this version on, a server's journal has its mark.</summary>
-    private const int MarkedVersion = 2;
+    internal const int MarkedVersion = 2;
 
     /// <summary>The size at which the write-ahead log is moved into the database.</summary>
     private const int CheckpointPages = 2_000;
@@ -90,8 +94,7 @@ public sealed class SqliteJournalStore : IJournalStore
     public ulong LastAppended => _lastGroup;
 
     /// <inheritdoc/>
-    public string? Doubt =>
-        _isStranger ? "it was copied in, and this data folder has ended such a world, or never had it" : null;
+    public string? Doubt => _isStranger ? StrangerProblem : null;
 
     /// <inheritdoc/>
     public void Append(ulong group, ReadOnlySpan<byte> bytes)
@@ -155,7 +158,7 @@ public sealed class SqliteJournalStore : IJournalStore
             Connection().DisableCheckpointOnClose();
             throw new JournalStoreException(
                 $"{_path} ends at group {last}, but had {_lastGroup}. Its write-ahead log is damaged or missing, or "
-                    + "the file was replaced by an older one",
+                    + "the file was deleted or replaced by an older one",
                 damaged: true,
                 full: false,
                 new InvalidDataException()
@@ -219,7 +222,6 @@ public sealed class SqliteJournalStore : IJournalStore
     public void Dispose()
     {
         Close();
-        _options.Mark?.Dispose();
         _lock?.Dispose();
     }
 

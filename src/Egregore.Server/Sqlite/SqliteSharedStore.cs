@@ -10,7 +10,7 @@ namespace Egregore.Server.Sqlite;
 /// </remarks>
 /// <param name="folder">The folder of the file.</param>
 /// <param name="isReadOnly">Whether it only reads, so that a server may be running.</param>
-/// <param name="mark">Gets each position, and keeps an older file from opening. It is disposed of with this.</param>
+/// <param name="mark">Gets each position, and keeps an older file from opening.</param>
 internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false, EndMark? mark = null) : ISharedStore
 {
     /// <summary>The name of its folder inside the data folder.</summary>
@@ -125,7 +125,6 @@ internal sealed class SqliteSharedStore(string folder, bool isReadOnly = false, 
     public void Dispose()
     {
         Close();
-        mark?.Dispose();
         _lease.Dispose();
     }
 

@@ -91,6 +91,75 @@ public sealed class MixedFolderTests : IDisposable
         Assert.Equal(isReplaced ? 70 : 0, (await server.Worlds.CallAsync(Market.Calls.Audit())).WalletCoins);
     }
 
+    [Theory]
+    [InlineData("a lost room", false)]
+    [InlineData("a lost room", true)]
+    [InlineData("an ended room", false)]
+    [InlineData("an ended room", true)]
+    [InlineData("shared", false)]
+    [InlineData("shared", true)]
+    public async Task A_backup_and_its_restore_do_not_make_a_mixed_folder_look_sound(string part, bool isInPlace)
+    {
+        await StakeAroundBackupAsync();
+        var folder = part is "shared" ? part : RoomFolder;
+        if (part is "an ended room")
+        {
+            await using var second = await StartAsync();
+            await EndAsync(second);
+        }
+        else
+        {
+            Directory.Delete(Path.Combine(Data, folder), recursive: true);
+        }
+
+        if (part is not "a lost room")
+            Directory.Move(Path.Combine(Backup, folder), Path.Combine(Data, folder));
+
+        Assert.Contains(folder, Assert.Single(WorldBackup.Copy(Data, Backup + "2")).Replace('\\', '/'));
+        if (!isInPlace)
+            Directory.Delete(Data, recursive: true);
+        Assert.Single(WorldRestore.Run(Backup + "2", Data).Problems);
+
+        if (part is "shared")
+        {
+            await Assert.ThrowsAsync<EgregoreEnvironmentException>(StartAsync);
+            return;
+        }
+
+        await using var server = await StartAsync();
+        Assert.Contains("the world stays closed", await ProblemAsync(server), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task What_an_interrupted_copy_has_left_is_neither_restored_nor_replaced_by_a_new_game()
+    {
+        await StakeAroundBackupAsync();
+        Directory.Move(Data, Data + ".part");
+        UnfinishedCopy.Begin(Data + ".part");
+        Directory.CreateDirectory(Data);
+
+        var refusal = Assert.Throws<EgregoreEnvironmentException>(() => WorldRestore.Run(Data + ".part", Data + "2"));
+        Assert.Contains("is incomplete", refusal.Message, StringComparison.Ordinal);
+        refusal = await Assert.ThrowsAsync<EgregoreEnvironmentException>(StartAsync);
+        Assert.Contains("Run it again", refusal.Message, StringComparison.Ordinal);
+
+        WorldRestore.Run(Backup, Data);
+        await using var server = await StartAsync();
+        Assert.Equal(30, (await server.Worlds.CallAsync(Market.Calls.Audit(), Room)).PotCoins);
+    }
+
+    [Fact]
+    public async Task A_restore_that_was_interrupted_between_its_renamings_still_keeps_the_accounts()
+    {
+        await StakeAroundBackupAsync();
+        Directory.Move(Data, Data + ".restoring");
+        await Assert.ThrowsAsync<EgregoreEnvironmentException>(StartAsync);
+
+        var report = WorldRestore.Run(Backup, Data);
+
+        Assert.StartsWith("Bans, accounts and the ledger stay", report.Summary[1], StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_main_world_that_is_replaced_with_its_lock_file_stays_closed()
     {
