@@ -252,6 +252,39 @@ public sealed partial class BorderTests
     }
 
     [Fact]
+    public void A_timer_waits_for_a_player_whose_handoff_is_slow()
+    {
+        var delayMs = 0;
+        _world = new TestWorld<Marches>
+        {
+            ZoneLine = (deliver, done) => _world.Clock.After(delayMs, () => deliver(done)),
+        };
+        var ada = JoinAt("Ada", 10);
+        ada.Call(Marches.Calls.PromiseCoins(1));
+        delayMs = 9_000;
+        GoTo(ada, OutOfSight);
+        delayMs = 0;
+
+        _world.Advance(seconds: 20);
+
+        Assert.Equal(101, CoinsOf(ada));
+    }
+
+    [Fact]
+    public void A_timer_follows_a_player_through_any_number_of_zones()
+    {
+        _world = new TestWorld(() => new Marches { Width = 6_000 });
+        var ada = JoinAt("Ada", 10);
+        ada.Call(Marches.Calls.PromiseCoinsLater());
+        for (var zone = 1; zone <= 10; zone++)
+            GoTo(ada, 512 * zone);
+
+        _world.Advance(seconds: 60);
+
+        Assert.Equal(101, CoinsOf(ada));
+    }
+
+    [Fact]
     public void A_timer_that_writes_in_two_zones_fails_with_advice()
     {
         var (ada, bob) = (JoinAt("Ada", 240), JoinAt("Bob", 240));
@@ -392,6 +425,8 @@ public sealed partial class BorderTests
         [Table]
         public partial record Throne([Key] int Id, [Index] PeerId Player);
 
+        public int Width { get; init; } = 768;
+
         public override int ZoneCells => 32;
 
         /// <summary>Their loop keeps a zone busy.</summary>
@@ -399,7 +434,7 @@ public sealed partial class BorderTests
 
         public override IReadOnlyList<Module> Modules => HasNpcs ? [new NpcsModule(new Hermit())] : [];
 
-        protected override IMotion Motion => new TopDown { Width = 768, Height = 16 };
+        protected override IMotion Motion => new TopDown { Width = Width, Height = 16 };
 
         protected override void OnJoin(ReducerContext ctx)
         {
@@ -432,6 +467,10 @@ public sealed partial class BorderTests
             for (var i = 0; i < count; i++)
                 ctx.Schedule(Calls.AddCoin(ctx.Sender), ctx.WorldTimeMs + DelayMs, CallHome.Zone);
         }
+
+        [Reducer]
+        private static void PromiseCoinsLater(ReducerContext ctx) =>
+            ctx.Schedule(Calls.AddCoin(ctx.Sender), ctx.WorldTimeMs + 30_000, CallHome.Zone);
 
         [Reducer(Internal = true)]
         private static void AddCoin(ReducerContext ctx, PeerId player) =>

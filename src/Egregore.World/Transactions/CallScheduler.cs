@@ -179,16 +179,12 @@ public sealed class CallScheduler : ITransactionRunner
                     ArgumentBytes = call.Arguments.Span,
                 }
             );
-            // Its shared rows are unavailable. It stays first in the queue, and the next tick tries again.
-            _isCallHeldUp = outcome.Code == RefusalCode.StorageUnavailable;
-            if (_isCallHeldUp)
-                _callsLeft = 0;
-            if (outcome.Code is RefusalCode.None or RefusalCode.StorageUnavailable)
+            if (IsDoneOrWaits(outcome.Code))
                 return;
             _throttle.Charge(_transactor.WorldTimeMs, _transactor.PenaltyMs);
             if (_transactor.Zone is { TargetZone: { } target } zone)
             {
-                if (zone.Strays.TryForward(call, target))
+                if (IsDoneOrWaits(zone.Strays.Forward(call, target, zone.IsTargetInTransit)))
                     return;
                 _output.ReducerFailed(reducer.Title, new ReducerRejectedException(NoHome));
             }
@@ -203,6 +199,15 @@ public sealed class CallScheduler : ITransactionRunner
         }
         // A call that is refused, or whose reducer this version lacks, is still removed.
         _transactor.Execute(new(RecordKind.Scheduled) { Scheduled = id });
+    }
+
+    /// <summary>While storage is unavailable, a call stays first in the queue, and the next tick tries again.</summary>
+    private bool IsDoneOrWaits(RefusalCode code)
+    {
+        _isCallHeldUp = code == RefusalCode.StorageUnavailable;
+        if (_isCallHeldUp)
+            _callsLeft = 0;
+        return _isCallHeldUp || code == RefusalCode.None;
     }
 
     void ITransactionRunner.RunLoop(ReducerDefinition reducer, long dueMs)

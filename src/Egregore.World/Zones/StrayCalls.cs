@@ -1,3 +1,5 @@
+using Egregore.Protocol;
+
 namespace Egregore.World.Zones;
 
 /// <summary>
@@ -6,12 +8,12 @@ namespace Egregore.World.Zones;
 /// </summary>
 internal sealed class StrayCalls(Transactor transactor, ZoneMap map, PlayerHandoffs players)
 {
-    /// <summary>A call that is passed on more often goes in circles, because it writes in two zones.</summary>
-    private const int HopsMax = 8;
+    /// <summary>A call that comes to one zone more often goes in circles, because it writes in two.</summary>
+    private const int VisitsMax = 4;
 
     private const int CarriersMax = 16;
 
-    /// <summary>While no carrier can leave, the call is tried here again after this time.</summary>
+    /// <summary>While it cannot leave, the call is tried here again after this time.</summary>
     private const int RetryMs = 1_000;
 
     /// <summary>Starts a carrier's handoff.</summary>
@@ -20,14 +22,21 @@ internal sealed class StrayCalls(Transactor transactor, ZoneMap map, PlayerHando
     /// <summary>False for a carrier that the next zone has lately refused.</summary>
     public Func<PeerId, bool> MayLeave { get; set; } = static _ => false;
 
-    /// <summary>Returns false if the call stays as it is, because it can run nowhere.</summary>
-    public bool TryForward(ScheduledCall call, ZoneId zone)
+    /// <param name="call">A call that has failed at a border.</param>
+    /// <param name="zone">Where it wanted to write.</param>
+    /// <param name="isEarly">Whether the rows are still on their way there, so that it would come back.</param>
+    /// <returns>None, or why the call stays as it is. Unless storage has failed, it can run nowhere.</returns>
+    public RefusalCode Forward(ScheduledCall call, ZoneId zone, bool isEarly)
     {
         var here = BitsOf(map.Here);
-        var path = call.Path is [.., var last] && last == here ? call.Path : [.. call.Path, here];
-        if (path.Length > HopsMax)
-            return false;
-        var carrier = Enumerable.Range(0, CarriersMax).Select(number => CarrierTo(zone, number)).FirstOrDefault(IsFree);
+        var path =
+            isEarly ? [here]
+            : call.Path is [.., var last] && last == here ? call.Path
+            : [.. call.Path, here];
+        if (path.Count(one => one == here) > VisitsMax)
+            return RefusalCode.Rejected;
+        var carriers = Enumerable.Range(0, isEarly ? 0 : CarriersMax).Select(number => CarrierTo(zone, number));
+        var carrier = carriers.FirstOrDefault(IsFree);
         var outcome = transactor.Write(() =>
         {
             transactor.Db.Unschedule(ScheduledCalls.IdOf(call));
@@ -36,11 +45,9 @@ internal sealed class StrayCalls(Transactor transactor, ZoneMap map, PlayerHando
             var atMs = carrier.IsNone ? transactor.WorldTimeMs + RetryMs : call.At;
             transactor.Context.AddCall(call with { At = atMs, Path = path }, carrier);
         });
-        if (outcome.Code != Protocol.RefusalCode.None)
-            return false;
-        if (!carrier.IsNone)
+        if (outcome.Code == RefusalCode.None && !carrier.IsNone)
             Send(carrier, zone);
-        return true;
+        return outcome.Code;
     }
 
     private static uint BitsOf(ZoneId zone) => ((uint)(ushort)zone.X << 16) | (ushort)zone.Z;

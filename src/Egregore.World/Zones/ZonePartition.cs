@@ -57,6 +57,9 @@ public sealed class ZonePartition : IPartition
     /// <summary>The other zone in which the last transaction tried to write, if any.</summary>
     internal ZoneId? TargetZone { get; set; }
 
+    /// <summary>Whether those rows are of a player whom that zone may not have received yet.</summary>
+    internal bool IsTargetInTransit { get; private set; }
+
     /// <summary>The cell that contains a motion state's position; null if the state is empty.</summary>
     public Cell? CellOf(ReadOnlySpan<byte> state) =>
         state.IsEmpty ? null : Cell.Of(_db.Definition.Motion!.Position(state), _db.Definition.Motion.IsFlat);
@@ -112,14 +115,15 @@ public sealed class ZonePartition : IPartition
         // Anybody can invent such an id, so following it would let a client open any number of zones.
         if (home != Map.Here && Residents.ZoneOf(player) is not null && Players.Moved.Find(player) is null)
             throw new ReducerRejectedException("That character is in another zone.");
-        Guard(home);
+        Guard(home, isInTransit: home != Map.Here && Players.WhereIs(player) is { Handoff.Length: > 0 });
     }
 
-    private void Guard(ZoneId home)
+    private void Guard(ZoneId home, bool isInTransit = false)
     {
         if (home == Map.Here)
             return;
         TargetZone = home;
+        IsTargetInTransit = isInTransit;
         throw new ReducerRejectedException("That is across a zone border. Move a little closer.");
     }
 

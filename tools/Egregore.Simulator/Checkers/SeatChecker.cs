@@ -28,7 +28,7 @@ internal static class SeatChecker
         var seated = sessions.Count(one => !one.IsSpectator && world.Transactor.Sessions.PeerOf(one.Id) is not null);
         if (seated > (terms?.PlayersMax ?? game.PlayersMax))
             return "a room has too many players";
-        if (terms is not { Rated: true })
+        if (!RatedMatches.IsUndecided(db))
             return null;
         var teams = Matches.Members(db).Rows.CountBy(member => member.Team).Select(team => team.Value).ToArray();
         return teams is [] || (teams is [var one, var other] && Math.Abs(one - other) <= 1)
