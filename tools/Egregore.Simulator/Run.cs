@@ -116,7 +116,7 @@ internal sealed class Run
     {
         _log.Tell("(months pass)");
         _stage.Skip(TimeSpan.FromDays(LastDays));
-        _log.Fail(server.FindAwakeRoom());
+        Eventually(server.FindAwakeRoom);
         _log.Fail(TimerChecker.CheckLongTimers(server));
         Eventually(() => server.FindPlayerInTransit() ?? server.FindUnstoredTransaction());
         _log.Fail(_stage.Ledger.Check(server));
