@@ -239,7 +239,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         Transactor.Journal.BeforeGroup = () =>
         {
             _parts.Modules.BeforeCommit(NowMs);
-            _parts.Motion.Rollback?.Store();
+            _parts.Checkpoints.BeforeGroup();
         };
         if (Settings.SpectatorsMax > 0)
             Transactor.Replicator.CameraOf = peer => Sessions.Find(peer)?.Seat.Camera;

@@ -112,10 +112,11 @@ public sealed partial class OverloadTests
         var sessions = world.Sessions().All[32..];
         Fidget(world, clients, ticks: 20);
         HashSet<PeerId> stored = [];
+        var positions = world.World(null).Parts.Motion.Positions;
         for (var tick = 0; tick < WorldSettings.StorePositionsSeconds * 20; tick++)
         {
             Fidget(world, clients, ticks: 1);
-            var storedNow = sessions.Where(session => !PositionStore.HasMoved(session.Seat)).ToArray();
+            var storedNow = sessions.Where(session => !positions.HasMoved(session.Seat)).ToArray();
             stored.UnionWith(storedNow.Select(session => session.Peer));
             Assert.InRange(storedNow.Length, 0, 2);
             Assert.InRange(sessions.CountBy(NeighbourSender.UpdatedMsOf).Max(pair => pair.Value), 1, 10);

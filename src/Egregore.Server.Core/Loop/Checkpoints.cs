@@ -46,6 +46,19 @@ internal sealed class Checkpoints(
             transactor.Journal.Probe();
     }
 
+    /// <summary>Call it before a group is closed.</summary>
+    public void BeforeGroup()
+    {
+        if (rollback is not null)
+        {
+            rollback.Store();
+            return;
+        }
+
+        foreach (var session in sessions.All)
+            positions.StoreTeleport(session);
+    }
+
     public void StorePositions()
     {
         foreach (var session in sessions.All)

@@ -107,7 +107,7 @@ internal sealed class BotSeating
     {
         foreach (var (seat, body) in _seats)
         {
-            if (body is not null && PositionStore.HasMoved(body) && _rows.Contains(seat))
+            if (body is not null && _positions.HasMoved(body) && _rows.Contains(seat))
                 _positions.Store(body);
         }
     }

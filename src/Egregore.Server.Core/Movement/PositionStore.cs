@@ -7,9 +7,6 @@ namespace Egregore.Server.Core.Movement;
 /// <remarks>Belongs to the world's loop.</remarks>
 internal sealed class PositionStore(WorldSettings settings, Transactor transactor)
 {
-    /// <summary>Whether a seat's state has changed since it was stored.</summary>
-    public static bool HasMoved(Seat seat) => seat.PartState<State>().HasMoved;
-
     /// <summary>Whether it has a teleport that must be stored now, so that a crash does not undo it.</summary>
     public static bool IsUrgent(Seat seat) => seat.PartState<State>().IsUrgent;
 
@@ -19,6 +16,10 @@ internal sealed class PositionStore(WorldSettings settings, Transactor transacto
         state.HasMoved |= changes != AvatarChanges.None;
         state.IsUrgent |= changes.HasFlag(AvatarChanges.Teleported);
     }
+
+    /// <summary>Whether a seat's state has changed since it was stored, or that write may have been undone.</summary>
+    public bool HasMoved(Seat seat) =>
+        seat.PartState<State>() is var state && (state.HasMoved || state.Undone != transactor.Journal.Undone);
 
     /// <summary>The tick after which a seat's state holds.</summary>
     public long TickOf(Seat seat) =>
@@ -35,12 +36,26 @@ internal sealed class PositionStore(WorldSettings settings, Transactor transacto
             Store(session.Seat);
     }
 
+    /// <summary>
+    /// Stores a teleport in the group of the transaction that has caused it, so that no crash parts them.
+    /// </summary>
+    public void StoreTeleport(Session session)
+    {
+        if (session is not { Inputs: not null, Seat: { Avatar: { } avatar } seat } || settings.Motion.FollowsRows)
+            return;
+        if (avatar.Changes.HasFlag(AvatarChanges.Teleported) && seat.PartState<State>().Teleports != avatar.Teleports)
+            Store(seat);
+    }
+
     public void Store(Seat seat)
     {
-        var state = seat.PartState<State>();
-        state.HasMoved = false;
+        var (state, before) = (seat.PartState<State>(), transactor.Transaction);
         state.IsUrgent = false;
+        state.Teleports = seat.Avatar?.Teleports;
+        state.Undone = transactor.Journal.Undone;
         settings.Motion.Keep(transactor, seat.Id, seat.State, settings.Clock.TimeOf(TickOf(seat)));
+        // The journal may have refused it.
+        state.HasMoved = transactor.Transaction == before;
     }
 
     private sealed class State
@@ -48,5 +63,11 @@ internal sealed class PositionStore(WorldSettings settings, Transactor transacto
         public bool HasMoved { get; set; }
 
         public bool IsUrgent { get; set; }
+
+        /// <summary>The avatar's count, when it was stored.</summary>
+        public byte? Teleports { get; set; }
+
+        /// <summary>The journal's count, when it was stored.</summary>
+        public long Undone { get; set; }
     }
 }
