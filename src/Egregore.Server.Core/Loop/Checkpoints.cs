@@ -69,7 +69,10 @@ internal sealed class Checkpoints(
     /// <summary>Stores everything, for a world that stops.</summary>
     public void StoreLast(long nowMs)
     {
-        StorePositions();
+        // Also an unchanged state, since a client catches up from its time, and would repeat discarded inputs.
+        foreach (var session in sessions.All.Where(session => session is { Inputs: not null, IsMoving: false }))
+            positions.Store(session.Seat);
+        StoreRowsAndBots();
         Outages.Heartbeat(game, transactor, nowMs);
         rollback?.Store(isLast: true);
     }

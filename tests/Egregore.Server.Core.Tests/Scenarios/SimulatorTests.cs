@@ -39,6 +39,7 @@ public sealed class SimulatorTests
     /// <summary>A change of the matrix gives these seeds other scripts. Then they may go.</summary>
     [Theory]
     [InlineData(1_130)] // A recovered match held calls for seconds, and then answered them all at once.
+    [InlineData(500_594)] // A planned stop let a client repeat inputs that an earlier outage had discarded.
     [InlineData(862_355_892)] // A sight whose centre was at a distant border showed stale copies of the rows beyond it.
     public void A_seed_that_has_failed_passes(ulong seed) => Play(seed, seeds: 1);
 
