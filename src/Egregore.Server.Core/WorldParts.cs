@@ -579,6 +579,7 @@ internal sealed class WorldParts
             Sessions,
             Room,
             RoomSeats,
+            rules,
             chat.Language,
             waiting,
             Spawner,

@@ -93,6 +93,25 @@ public sealed partial class SharedTableTests
     }
 
     [Fact]
+    public void A_seat_is_not_free_while_OnLeave_waits_for_the_shared_rows()
+    {
+        _world = new TestWorld<Duel>();
+        var (ada, bob) = (_world.Join("Ada", "a"), _world.Join("Bob", "a"));
+        var repair = FillSharedDisk();
+        bob.Leave();
+        _world.Advance(seconds: 2);
+
+        var refusal = Assert.Throws<InvalidOperationException>(() => _world.Join("Eve", "a"));
+        Assert.Contains("StorageUnavailable", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(2, ada.Rows<Duel.Fighter>().Count);
+
+        repair();
+        _world.Advance(seconds: 2);
+        var eve = _world.Join("Eve", "a");
+        Assert.Equivalent(new[] { ada.Id, eve.Id }, eve.Rows<Duel.Fighter>().Select(one => one.Player), strict: true);
+    }
+
+    [Fact]
     public void Triggers_that_still_wait_when_the_server_stops_run_after_its_start()
     {
         _world = new TestWorld<Track>();
@@ -457,6 +476,25 @@ public sealed partial class SharedTableTests
 
         private void AppendToDiary(ReducerContext ctx, string entry) =>
             Diaries.Put(new(ctx.Sender, $"{Diaries.Find(ctx.Sender)?.Text} {entry}".Trim()));
+    }
+
+    internal sealed partial class Duel : Game
+    {
+        [Table]
+        public partial record Fighter([Key] PeerId Player);
+
+        [Table(Scope = Scope.Account)]
+        public partial record Veteran([Key] PeerId Player);
+
+        public override int PlayersMax => 2;
+
+        protected override void OnJoin(ReducerContext ctx) => Fighters.Put(new(ctx.Sender));
+
+        protected override void OnLeave(ReducerContext ctx)
+        {
+            Fighters.Delete(ctx.Sender);
+            Veterans.Put(new(ctx.Sender));
+        }
     }
 
     internal sealed partial class Wide : Game

@@ -47,6 +47,20 @@ internal sealed class EntryRules(
         return hasSession ? null : SlotRefusal(address, nowMs);
     }
 
+    /// <summary>
+    /// Whether every free seat is that of a player whose <c>OnLeave</c> has yet to be stored. Until then the game
+    /// counts that player, and a crash would bring it back.
+    /// </summary>
+    public bool AwaitsLeave(JoinAttempt attempt)
+    {
+        if (attempt.Kind == SeatKind.Spectator || !transactor.Sessions.IsHeldUp || IsSeated(attempt.Peer))
+            return false;
+        var taken = transactor.Sessions.All.Count(other =>
+            !other.Ending && other.Peer != attempt.Peer && !room.IsSpectator(other.Peer)
+        );
+        return taken >= (roomSeats?.Capacity ?? settings.Options.SessionsMax);
+    }
+
     private bool IsSeated(PeerId peer) => transactor.Sessions.Find(peer) is not null && !room.IsSpectator(peer);
 
     private bool IsLockedOut(PeerId peer, long nowMs)

@@ -21,6 +21,7 @@ internal sealed class SessionOpener(
     SessionTable sessions,
     RoomState room,
     RoomSeats? roomSeats,
+    EntryRules rules,
     LanguageFilter? language,
     WaitingHellos waiting,
     Spawner spawner,
@@ -59,7 +60,9 @@ internal sealed class SessionOpener(
         }
 
         ReducerCall? join = hello.IsSpectator ? Presence.Spectate(peer, name) : null;
-        var opening = transactor.Sessions.Open(peer, hello.Session, nowMs, join);
+        var opening = rules.AwaitsLeave(attempt)
+            ? new SessionOpening(RefusalCode.StorageUnavailable, "the session of the seat's last player could not end")
+            : transactor.Sessions.Open(peer, hello.Session, nowMs, join);
         // A reload keeps the handle, by which shots at the player are rewound.
         if (old is not null && old.Id != opening.Session && old.Id != opening.Replaces)
             seating.Hide(old.Seat);

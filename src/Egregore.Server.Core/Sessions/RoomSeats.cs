@@ -59,7 +59,7 @@ internal sealed class RoomSeats(
     /// <summary>The latest snapshot. Any thread.</summary>
     public Occupancy Occupancy => _occupancy;
 
-    private int Capacity => Math.Min(options.SessionsMax, Matches.TermsOf(transactor.Db)?.PlayersMax ?? int.MaxValue);
+    public int Capacity => Math.Min(options.SessionsMax, Matches.TermsOf(transactor.Db)?.PlayersMax ?? int.MaxValue);
 
     /// <summary>Records that a client has joined, moved, called or chatted.</summary>
     public static void OnActivity(Session session, long nowMs) => session.PartState<Activity>().LastMs = nowMs;

@@ -57,7 +57,7 @@ public sealed class ZonePartition : IPartition
     /// <summary>The other zone in which the last transaction tried to write, if any.</summary>
     internal ZoneId? TargetZone { get; set; }
 
-    /// <summary>Whether those rows are of a player whom that zone may not have received yet.</summary>
+    /// <summary>Whether the player who owns those rows may not have arrived in that zone yet.</summary>
     internal bool IsTargetInTransit { get; private set; }
 
     /// <summary>The cell that contains a motion state's position; null if the state is empty.</summary>

@@ -5,8 +5,7 @@ namespace Egregore.Simulator.Checkers;
 /// <summary>Checks what a planned stop keeps besides durable rows: sessions, positions and non-durable rows.</summary>
 internal sealed class StopChecker
 {
-    // After an outage, a player's last inputs are caught up, and one of them may have come too late before.
-    private const double PositionErrorMax = 1.5;
+    private const double PositionErrorMax = 0.5;
 
     private readonly Stage _stage;
     private readonly ServerRows _server;
