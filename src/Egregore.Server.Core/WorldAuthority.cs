@@ -109,6 +109,8 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
         }
     }
 
+    private bool AwaitsAnswer => _parts.Effects is { IsBusy: true } || _parts.Zone is { IsHandingOff: true };
+
     private bool IsSlow => _parts.Pace is { IsSlow: true };
 
     public void Dispose() => Loop.Dispose();
@@ -119,7 +121,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
     {
         var nowMs = NowMs;
         var hasPlayers = Transactor.Sessions.All.Any(session => session.DisconnectedMs is null);
-        if (hasPlayers || _parts.Effects is { IsBusy: true } || Transactor.Scheduler.IsHeldUp)
+        if (hasPlayers || AwaitsAnswer || Transactor.Scheduler.IsHeldUp)
             return nowMs;
         var dueMs = Definition
             .Reducers.Where(reducer => reducer.EveryMs >= loopMsMin)
@@ -276,7 +278,7 @@ internal sealed class WorldAuthority : ILoopWork, IDisposable
 
     private void PublishStatus()
     {
-        Status.Publish(runsEffects: _parts.Effects is { IsBusy: true }, NowMs);
+        Status.Publish(AwaitsAnswer, NowMs);
         _parts.Ending?.Publish();
     }
 

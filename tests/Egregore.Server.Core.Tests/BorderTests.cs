@@ -285,6 +285,33 @@ public sealed partial class BorderTests
     }
 
     [Fact]
+    public void A_zone_does_not_fall_asleep_on_a_timer_that_it_has_yet_to_hand_off()
+    {
+        var isCut = false;
+        _world = new TestWorld(() => new Marches { Width = 6_000 })
+        {
+            ZoneLine = (deliver, done) =>
+            {
+                if (isCut)
+                    done(null, "the line is cut");
+                else
+                    deliver(done);
+            },
+        };
+        var ada = JoinAt("Ada", 10);
+        GoTo(ada, 1_024);
+        ada.Call(Marches.Calls.PromiseCoinsLater());
+        GoTo(ada, 4_096);
+        isCut = true;
+        _world.Advance(seconds: 120);
+
+        isCut = false;
+        _world.Advance(seconds: 20);
+
+        Assert.Equal(101, ada.Sees<Marches.Purse>(ada.Id)!.Coins);
+    }
+
+    [Fact]
     public void A_timer_that_writes_in_two_zones_fails_with_advice()
     {
         var (ada, bob) = (JoinAt("Ada", 240), JoinAt("Bob", 240));

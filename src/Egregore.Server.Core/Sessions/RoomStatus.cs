@@ -42,7 +42,7 @@ internal sealed class RoomStatus(Transactor transactor, RoomState room, RoomPace
     /// <summary>Whether the game has marked this room as persistent.</summary>
     public bool IsPersistent => _isPersistent;
 
-    /// <summary>Whether an effect runs, or a hook or a scheduled call waits for shared rows.</summary>
+    /// <summary>Whether an effect or a handoff runs, or a hook or a scheduled call waits for shared rows.</summary>
     public bool IsBusy => _isBusy;
 
     /// <summary>When the next scheduled call of a room or zone is due, or null.</summary>
@@ -57,10 +57,10 @@ internal sealed class RoomStatus(Transactor transactor, RoomState room, RoomPace
         pace?.OnActivity(nowMs);
     }
 
-    public void Publish(bool runsEffects, long nowMs)
+    public void Publish(bool awaitsAnswer, long nowMs)
     {
         var simulation = transactor.Simulation;
-        _isBusy = runsEffects || transactor.Scheduler.IsHeldUp || transactor.Sessions.IsHeldUp;
+        _isBusy = awaitsAnswer || transactor.Scheduler.IsHeldUp || transactor.Sessions.IsHeldUp;
         Volatile.Write(ref _wakeAtMs, simulation.Timers.NextCallMs + simulation.LagMs ?? long.MaxValue);
         if (transactor.Sessions.Count > 0 || _hasSessions)
             Volatile.Write(ref _visitedMs, nowMs);

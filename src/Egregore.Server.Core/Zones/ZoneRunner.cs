@@ -150,7 +150,10 @@ internal sealed partial class ZoneRunner
     public ZoneLoad Load { get; }
 
     /// <summary>Whether the next tick has something to do.</summary>
-    public bool IsBusy => _departures.Count > 0 || _arrivals.Count > 0 || _ghosts.HasRelays || AreBotsWatched;
+    public bool IsBusy => IsHandingOff || _arrivals.Count > 0 || _ghosts.HasRelays || AreBotsWatched;
+
+    /// <summary>Whether it holds rows and scheduled calls that the next zone has yet to confirm.</summary>
+    public bool IsHandingOff => _departures.Count > 0;
 
     private IEnumerable<BotSeat> Bots => _bots?.Bodies ?? [];
 
