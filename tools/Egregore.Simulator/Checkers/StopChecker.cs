@@ -6,17 +6,21 @@ namespace Egregore.Simulator.Checkers;
 internal sealed class StopChecker
 {
     private const double PositionErrorMax = 0.5;
+    private const double WalkSecondsMax = 5;
 
     private readonly Stage _stage;
     private readonly ServerRows _server;
     private readonly (HonestDevice Device, ulong Session, Position? At)[] _players;
     private readonly HashSet<(string, long)> _sheep;
 
-    /// <summary>Notes the state. Call it only while there are no faults, and players stand still.</summary>
+    /// <summary>Notes the state. Call it only while there are no faults, and players hold no keys.</summary>
     public StopChecker(Stage stage, ServerRows server)
     {
         _stage = stage;
         _server = server;
+        // A player walks on to where it has clicked.
+        if (stage.Features.Has(Features.ClickToMove))
+            stage.World.Advance(WalkSecondsMax);
         _players =
         [
             .. from device in stage.HonestDevices
