@@ -8,9 +8,10 @@ namespace Egregore.Cluster;
 public sealed record ClusterOptions : IValidatableObject
 {
     /// <summary>
-    /// The connection string of the PostgreSQL database that all nodes share, such as
-    /// <c>Host=db.example;Database=egregore;Username=egregore</c>. The first node creates the tables. If it is empty,
-    /// the server runs alone. Its defaults are <c>Timeout=5;Command Timeout=5;Maximum Pool Size=20</c>.
+    /// The PostgreSQL database that all nodes share, as <c>postgres://USER:PASSWORD@HOST/DATABASE</c> or as a
+    /// connection string such as <c>Host=db.example;Database=egregore;Username=egregore</c>. The first node creates the
+    /// tables. If it is empty, the server runs alone. Its defaults are
+    /// <c>Timeout=5;Command Timeout=5;Maximum Pool Size=20</c>.
     /// </summary>
     public string Database { get; init; } = "";
 

@@ -21,7 +21,7 @@ public sealed class ClusterServer : ServerModule, IServerStarter, IDatabaseResto
             new(
                 "--cluster",
                 "Cluster:Database",
-                "Join a cluster: the connection string of its PostgreSQL database, such as "
+                "Join a cluster: the postgres:// address or the connection string of its database, such as "
                     + "\"Host=db.example;Database=egregore;Username=egregore\""
             ),
             new(

@@ -15,9 +15,6 @@ internal static class ClusterDatabase
     /// <summary>Serializes nodes that start at the same time.</summary>
     private const long SchemaLock = 0x4547_5245_474f_5245;
 
-    /// <summary>The operator's connection string can override these.</summary>
-    private const string Defaults = "Timeout=5;Command Timeout=5;Maximum Pool Size=20;";
-
     private static readonly SqlSteps Steps = new(
         First: 9,
         new SqlStep(SqlStep.Embedded(typeof(ClusterDatabase), "schema.sql")),
@@ -130,23 +127,12 @@ internal static class ClusterDatabase
 
     public static NpgsqlConnectionStringBuilder Settings(string database)
     {
-        try
-        {
-            return new NpgsqlConnectionStringBuilder(Defaults + database)
-            {
-                ApplicationName = "egregore",
-                MaxAutoPrepare = 40,
-                // No statement here leaves anything behind in its session.
-                NoResetOnClose = true,
-            };
-        }
-        catch (ArgumentException e)
-        {
-            throw new EgregoreEnvironmentException(
-                "expected a connection string like 'Host=db.example;Database=egregore;Username=egregore': " + e.Message,
-                e
-            );
-        }
+        var settings = DatabaseAddress.Parse(database);
+        settings.ApplicationName = "egregore";
+        settings.MaxAutoPrepare = 40;
+        // No statement here leaves anything behind in its session.
+        settings.NoResetOnClose = true;
+        return settings;
     }
 
     public static string Reason(NpgsqlException exception) =>
