@@ -272,7 +272,8 @@ public sealed record ServerOptions : AuthorityOptions
             if (OriginPolicy.IsOrigin(origin) || OriginPattern.Parse(origin) is not null)
                 continue;
             var rule = origin.Contains('*')
-                ? "a wildcard stands only for the subdomains of one site, as in https://*.portal.example"
+                ? "a wildcard stands only for the subdomains of one site, as in https://*.portal.example, and not for "
+                    + "a domain where anybody can publish"
                 : "an origin is SCHEME://HOST[:PORT], without a path";
             yield return new($"AllowedOrigins (--origin) contains '{origin}'; {rule}", [nameof(AllowedOrigins)]);
         }

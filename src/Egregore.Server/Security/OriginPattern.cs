@@ -5,10 +5,7 @@ namespace Egregore.Server.Security;
 /// <param name="End">The domain with a dot before it, and the port.</param>
 internal sealed record OriginPattern(string Start, string End)
 {
-    /// <summary>Many countries register names below these, as in <c>example.co.uk</c>.</summary>
-    private static readonly string[] RegistryLabels = ["ac", "co", "com", "edu", "gov", "ne", "net", "or", "org"];
-
-    /// <summary>Null for any other text, and for a domain that is plainly a registry's, such as <c>com</c>.</summary>
+    /// <summary>Null for any other text, and for a domain below which anybody can get a name.</summary>
     public static OriginPattern? Parse(string text)
     {
         if (text.Split("://*.") is not [var scheme and ("http" or "https"), var rest])
@@ -16,9 +13,7 @@ internal sealed record OriginPattern(string Start, string End)
         var origin = $"{scheme}://{rest}";
         if (!OriginPolicy.IsOrigin(origin) || new Uri(origin) is not { HostNameType: UriHostNameType.Dns } url)
             return null;
-        var labels = url.IdnHost.Split('.');
-        var isRegistry = labels is [_] || (labels is [var second, { Length: 2 }] && RegistryLabels.Contains(second));
-        if (isRegistry || labels.Contains(""))
+        if (url.IdnHost.Split('.').Contains("") || PublicSuffixes.AreAtOrBelow(url.IdnHost))
             return null;
         return new($"{scheme}://", url.IsDefaultPort ? $".{url.IdnHost}" : $".{url.IdnHost}:{url.Port}");
     }
