@@ -282,7 +282,7 @@ internal sealed partial class HostedRoom(
         }
 
         // A room that somebody has asked for moves to another node, since its first player may be on the way.
-        if (IsVoid(world) && !isSleeping && !host.IsAlone && _record.Address.Length > 0)
+        if (IsVoid(world) && !isSleeping && !host.IsAlone && _record.Origin.Length > 0)
             return;
         Observe(world, nowMs);
         if (IsVoid(world) || world.Parts.Ending is { IsOver: true })

@@ -24,10 +24,8 @@ public interface IRoomStore
     /// <summary>How many rooms a player has created. A store may answer 0 for a player far below its share.</summary>
     int CountOf(PeerId creator);
 
-    /// <summary>
-    /// How many rooms a site has asked for: an IPv4 address, or the text that begins an IPv6 network.
-    /// </summary>
-    int CountOfSite(string site);
+    /// <summary>How many rooms have a <see cref="StoredRoom.Origin"/>.</summary>
+    int CountOfOrigin(string origin);
 
     /// <summary>A room's record; null if there is no such room.</summary>
     StoredRoom? Find(string name);

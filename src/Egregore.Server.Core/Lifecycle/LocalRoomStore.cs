@@ -1,4 +1,3 @@
-using Egregore.Server.Core.Routing;
 using Egregore.World.Journal;
 
 namespace Egregore.Server.Core.Lifecycle;
@@ -18,7 +17,7 @@ internal abstract class LocalRoomStore(AuthorityOptions options) : IRoomStore
     private readonly SortedSet<(long AtMs, string Name)> _due = new(ByTime);
     private readonly SortedSet<string> _troubled = new(StringComparer.Ordinal);
     private readonly Dictionary<PeerId, int> _created = [];
-    private readonly Dictionary<string, int> _sites = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _origins = new(StringComparer.Ordinal);
     private long _count;
 
     public long CountPerNode => Volatile.Read(ref _count);
@@ -45,10 +44,10 @@ internal abstract class LocalRoomStore(AuthorityOptions options) : IRoomStore
             return _created.GetValueOrDefault(creator);
     }
 
-    public int CountOfSite(string site)
+    public int CountOfOrigin(string origin)
     {
         lock (_gate)
-            return _sites.GetValueOrDefault(site);
+            return _origins.GetValueOrDefault(origin);
     }
 
     public StoredRoom? Find(string name)
@@ -161,7 +160,7 @@ internal abstract class LocalRoomStore(AuthorityOptions options) : IRoomStore
     {
         _count += RoomNames.IsZone(room.Name) ? 0 : change;
         Add(_created, room.Creator);
-        Add(_sites, $"{AddressPrefix.SiteOf(room.Address)}");
+        Add(_origins, room.Origin);
 
         void Add<TKey>(Dictionary<TKey, int> counts, TKey key)
             where TKey : notnull

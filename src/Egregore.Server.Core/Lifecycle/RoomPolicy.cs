@@ -15,7 +15,7 @@ internal static class RoomPolicy
 
     /// <summary>A room that somebody has asked for, and that nobody has entered yet.</summary>
     public static StoredRoom New(string name, string address, AuthorityOptions options, long nowMs) =>
-        new(name, address)
+        new(name, RoomOrigin.Of(address))
         {
             DueMs = nowMs + Math.Max(UnopenedMs, options.RoomSleepSeconds * 1_000L) + WakeEarlyMs,
             IdleSinceMs = nowMs,
@@ -29,7 +29,7 @@ internal static class RoomPolicy
     /// <param name="options">The server's options.</param>
     public static long? ExpiryOf(StoredRoom room, int? keepMinutes, bool isKept, AuthorityOptions options)
     {
-        if (isKept || room.Address == StoredRoom.ServerAddress || RoomNames.IsZone(room.Name))
+        if (isKept || room.Origin == StoredRoom.ServerAddress || RoomNames.IsZone(room.Name))
             return null;
         var isMatch = RoomNames.IsForMatch(room.Name);
         var keepMs = isMatch ? 0 : Math.Min(options.RoomKeepDays * DayMs, keepMinutes * MinuteMs ?? long.MaxValue);

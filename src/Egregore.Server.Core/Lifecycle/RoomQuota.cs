@@ -33,8 +33,7 @@ internal sealed class RoomQuota(IRoomStore store, AuthorityOptions options, Time
             return free > 0;
         // Alone, an address takes at most half, as with connections. Before that, nobody needs to be counted.
         var isCrowding =
-            count >= free
-            && store.CountOfSite($"{AddressPrefix.SiteOf(address)}") >= Math.Max(free, AddressSlots.AlwaysGranted);
+            count >= free && store.CountOfOrigin(RoomOrigin.Of(address)) >= Math.Max(free, AddressSlots.AlwaysGranted);
         return !isCrowding && (RoomNames.IsForMatch(name) ? _matches : _rooms).TryTake(address);
     }
 

@@ -2,12 +2,12 @@ namespace Egregore.Server.Core.Lifecycle;
 
 /// <summary>What the server knows of a room or a zone without opening its journal.</summary>
 /// <remarks>
-/// Only <paramref name="Address"/> cannot be learned again from the journal. Without the other properties, a room
+/// Only <paramref name="Origin"/> cannot be learned again from the journal. Without the other properties, a room
 /// counts as one that was running, so it is woken and examined.
 /// </remarks>
 /// <param name="Name">Its name, also its code.</param>
-/// <param name="Address">The address that has asked for it, or <see cref="ServerAddress"/>; empty if unknown.</param>
-public sealed record StoredRoom(string Name, string Address)
+/// <param name="Origin">A short hash of the site that has asked for it, <see cref="ServerAddress"/>, or empty.</param>
+public sealed record StoredRoom(string Name, string Origin)
 {
     /// <summary>The address of the rooms that the server's own code creates. They are kept.</summary>
     public const string ServerAddress = "(server)";

@@ -18,8 +18,8 @@ internal sealed class RoomFolders(ServerOptions options, TimeProvider time, Succ
     /// </summary>
     public const string StateFile = "room.json";
 
-    /// <summary>Holds <see cref="StoredRoom.Address"/>, and is written once.</summary>
-    private const string AddressFile = "creator";
+    /// <summary>Holds <see cref="StoredRoom.Origin"/>. In folders of 0.1.0, it has the creator's address.</summary>
+    private const string OriginFile = "creator";
 
     private readonly ServerOptions _options = options;
     private readonly EndedRoomFolders _ended = new(options.DataFolder);
@@ -39,7 +39,7 @@ internal sealed class RoomFolders(ServerOptions options, TimeProvider time, Succ
     /// <exception cref="IOException">It cannot be read.</exception>
     public static StoredRoom ReadFolder(string folder)
     {
-        var room = new StoredRoom(Path.GetFileName(folder), TextOf(Path.Combine(folder, AddressFile)));
+        var room = new StoredRoom(Path.GetFileName(folder), TextOf(Path.Combine(folder, OriginFile)));
         try
         {
             return JsonSerializer.Deserialize<State>(TextOf(Path.Combine(folder, StateFile)))?.Fill(room) ?? room;
@@ -55,7 +55,7 @@ internal sealed class RoomFolders(ServerOptions options, TimeProvider time, Succ
     // The version that this server has taken over from may still change the room.
     protected override StoredRoom? Read(string name) =>
         RoomNames.IsName(name) && succession?.Running(name) is null
-            ? Translated(() => Exists(name) ? ReadFolder(FolderOf(name)) : null)
+            ? Translated(() => Exists(name) ? WithoutAddress(ReadFolder(FolderOf(name))) : null)
             : null;
 
     protected override void Write(StoredRoom room) =>
@@ -99,6 +99,14 @@ internal sealed class RoomFolders(ServerOptions options, TimeProvider time, Succ
         file.Flush(flushToDisk: syncs);
     }
 
+    private StoredRoom WithoutAddress(StoredRoom room)
+    {
+        var origin = RoomOrigin.Of(room.Origin);
+        if (origin != room.Origin)
+            Overwrite(Path.Combine(FolderOf(room.Name), OriginFile), Encoding.UTF8.GetBytes(origin), syncs: false);
+        return room with { Origin = origin };
+    }
+
     /// <summary>A room whose folder is lost still exists, so that it is reported, and does not begin anew.</summary>
     private bool Exists(string name) =>
         Directory.Exists(FolderOf(name)) || new EndMark(_options.DataFolder, name).Read() > 0;
@@ -112,14 +120,14 @@ internal sealed class RoomFolders(ServerOptions options, TimeProvider time, Succ
             return path;
         });
 
-    /// <summary>Creates a room's folder with its address, unless it has both.</summary>
+    /// <summary>Creates a room's folder with its origin, unless it has both.</summary>
     private string Prepare(StoredRoom room)
     {
         var folder = FolderOf(room.Name);
         PrivateFolder.Create(folder);
-        var address = new FileInfo(Path.Combine(folder, AddressFile));
-        if (room.Address.Length > 0 && address is not { Exists: true, Length: > 0 })
-            Overwrite(address.FullName, Encoding.UTF8.GetBytes(room.Address), room.Address == StoredRoom.ServerAddress);
+        var origin = new FileInfo(Path.Combine(folder, OriginFile));
+        if (room.Origin.Length > 0 && origin is not { Exists: true, Length: > 0 })
+            Overwrite(origin.FullName, Encoding.UTF8.GetBytes(room.Origin), room.Origin == StoredRoom.ServerAddress);
         return folder;
     }
 

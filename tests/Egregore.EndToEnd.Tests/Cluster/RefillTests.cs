@@ -41,7 +41,7 @@ public sealed class RefillTests : IDisposable
         taken.CompleteSnapshot(2, keepGroupsFrom: 2, keepSnapshotsFrom: 2);
         ended.Append(2, [2]);
         a.Rooms.Delete("ended", ended);
-        b.Rooms.Add(new StoredRoom("ended", "10.0.0.1"));
+        b.Rooms.Add(new StoredRoom("ended", "#ab12"));
         b.Open("ended").Append(1, [7]);
         await a.Bank.WriteAsync(sql => sql.Run($"UPDATE coins SET n = n + {5}"));
         await b.Bank.WriteAsync(sql => sql.Run($"UPDATE coins SET n = n * {2}"));
@@ -59,7 +59,7 @@ public sealed class RefillTests : IDisposable
         Assert.Equal([2, 3, 4, 5], BytesOf(taken));
         Assert.Equal([2UL], taken.Snapshots());
         Assert.Equal([7], BytesOf(a.Open("ended")));
-        Assert.Equal("10.0.0.1", a.Rooms.Find("ended")!.Address);
+        Assert.Equal("#ab12", a.Rooms.Find("ended")!.Origin);
         Assert.Equal(29, await a.Bank.ReadAsync(sql => sql.Find<long>($"SELECT n FROM coins")));
         Assert.Null(taken.Doubt);
         Assert.Empty(_givenUp);

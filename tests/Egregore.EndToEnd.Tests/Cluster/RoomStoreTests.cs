@@ -117,6 +117,21 @@ public sealed class RoomStoreTests : IAsyncLifetime, IDisposable
         Assert.Equal(4, later.CountOf(idle.Creator));
     }
 
+    [Theory]
+    [InlineData("203.0.113.1")]
+    [InlineData("2001:0db8:0000:0100::")]
+    [InlineData(StoredRoom.ServerAddress)]
+    public void A_node_replaces_the_address_that_an_earlier_release_has_stored(string address)
+    {
+        var store = StoreOf("http://a");
+        store.Add(new StoredRoom("den", address) { DueMs = DayMs });
+
+        TakeDue(store, 0);
+
+        Assert.Equal(RoomOrigin.Of(address), store.Find("den")!.Origin);
+        Assert.Equal(1, store.CountOfOrigin(RoomOrigin.Of(address)));
+    }
+
     private static IReadOnlyList<string> TakeDue(PgRoomStore store, long nowMs) =>
         store.TakeDue(nowMs, nowMs + 30_000, countMax: 10, running: new HashSet<string>());
 

@@ -46,6 +46,28 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
+    public async Task No_folder_keeps_its_creators_address()
+    {
+        using var folder = new TestFolder();
+        var (fresh, older) = (FileOf("new"), FileOf("old"));
+        await using (var server = await StartShedAsync(folder, roomsMax: 4))
+        {
+            await PlayAsync(server, "new", Attacker);
+            await PlayAsync(server, "old", Attacker);
+        }
+
+        Assert.Matches("^#[0-9a-f]{4}$", await File.ReadAllTextAsync(fresh));
+        // As 0.1.0 has written it.
+        await File.WriteAllTextAsync(older, Attacker);
+        await using (var server = await StartShedAsync(folder, roomsMax: 4))
+            await PassAndSleepAsync(server, TimeSpan.Zero);
+
+        Assert.Equal(await File.ReadAllTextAsync(fresh), await File.ReadAllTextAsync(older));
+
+        string FileOf(string room) => Path.Combine(folder.Path, "rooms", room, "creator");
+    }
+
+    [Fact]
     public async Task An_address_that_has_used_its_matches_keeps_no_opponent_from_one()
     {
         await using var server = await StartAsync(change: options => options with { RoomsPerAddressMax = 1 });

@@ -23,7 +23,7 @@ internal sealed class PgRoomStore(
     private const long DayMs = 86_400_000;
 
     private const string Columns = """
-        name, coalesce(maker, '') AS address, coalesce(creator, '') AS creator, alarm, has_calls AS hasCalls,
+        name, coalesce(maker, '') AS origin, coalesce(creator, '') AS creator, alarm, has_calls AS hasCalls,
         idle_since AS idleSince, is_unplayed AS isUnplayed, problem, problem_since AS problemSince
         """;
 
@@ -51,12 +51,10 @@ internal sealed class PgRoomStore(
 
     public int CountOf(PeerId creator) => _created.GetValueOrDefault($"{creator}");
 
-    public int CountOfSite(string site)
+    public int CountOfOrigin(string origin)
     {
-        const string Sql = """
-            SELECT count(*)::int FROM world WHERE maker = @site OR (@site LIKE '%:%' AND starts_with(maker, @site))
-            """;
-        return PgJournalStore.Translated(() => redo.Data.Query<int>(Sql, new { site }))[0];
+        const string Sql = "SELECT count(*)::int FROM world WHERE maker = @origin";
+        return PgJournalStore.Translated(() => redo.Data.Query<int>(Sql, new { origin }))[0];
     }
 
     public StoredRoom? Find(string name) => Read("name = @name", new { name }).FirstOrDefault();
@@ -65,12 +63,12 @@ internal sealed class PgRoomStore(
     {
         const string Sql = """
             INSERT INTO world (name, epoch, owner, node, maker, alarm, idle_since, is_unplayed)
-            VALUES (@Name, 0, gen_random_uuid(), '', @Address, @DueMs, @IdleSinceMs, @IsUnplayed) ON CONFLICT DO NOTHING
+            VALUES (@Name, 0, gen_random_uuid(), '', @Origin, @DueMs, @IdleSinceMs, @IsUnplayed) ON CONFLICT DO NOTHING
             """;
         var values = new
         {
             room.Name,
-            room.Address,
+            room.Origin,
             room.DueMs,
             room.IdleSinceMs,
             room.IsUnplayed,
@@ -118,7 +116,11 @@ internal sealed class PgRoomStore(
     public IReadOnlyList<string> TakeDue(long dueMs, long retryMs, int countMax, IReadOnlySet<string> running)
     {
         if (_countedAt == 0)
+        {
             ApplyOptions();
+            ForgetAddresses();
+        }
+
         if (_countedAt == 0 || Stopwatch.GetElapsedTime(_countedAt) > CountEvery)
             Count();
         _troubled = Read($"problem IS NOT NULL ORDER BY name LIMIT {IRoomStore.TroubledMax}", values: null);
@@ -145,6 +147,20 @@ internal sealed class PgRoomStore(
             UPDATE world SET alarm = 0 WHERE alarm IS NULL AND idle_since = 0 AND name NOT LIKE '(%'
             """,
             new { keepMs = server.RoomKeepDays * DayMs }
+        );
+
+    /// <summary>
+    /// 0.1.0 has stored the addresses of creators. This computes their <see cref="RoomOrigin"/>: the site of an IPv6
+    /// address is its first 14 characters.
+    /// </summary>
+    private void ForgetAddresses() =>
+        Execute(
+            """
+            UPDATE world SET maker = '#' || left(encode(sha256(convert_to(
+              CASE WHEN maker LIKE '%::' THEN left(maker, 14) ELSE maker END, 'UTF8')), 'hex'), 4)
+            WHERE maker NOT IN ('', @server) AND maker NOT LIKE '#%'
+            """,
+            new { server = StoredRoom.ServerAddress }
         );
 
     private void Count()
@@ -178,7 +194,7 @@ internal sealed class PgRoomStore(
     private List<StoredRoom> Read(string condition, object? values) =>
         PgJournalStore
             .Translated(() => redo.Data.Query<Row>($"SELECT {Columns} FROM world WHERE {condition}", values))
-            .ConvertAll(row => new StoredRoom(row.Name, row.Address)
+            .ConvertAll(row => new StoredRoom(row.Name, row.Origin)
             {
                 Creator = PeerId.TryParse(row.Creator, out var creator) ? creator : default,
                 DueMs = row.Alarm,
@@ -191,7 +207,7 @@ internal sealed class PgRoomStore(
 
     private sealed record Row(
         string Name,
-        string Address,
+        string Origin,
         string Creator,
         long? Alarm,
         bool HasCalls,
