@@ -188,9 +188,13 @@ export function createSection(device: Device, { run, confirmThen }: AccountPage)
     },
     deletionWarning: () =>
       'You lose access to your purchases and ' +
-      inCredits(wallet ? wallet.balances.spendable + wallet.balances.held : 0) +
+      (wallet ? inCredits(totalOf(wallet)) : 'all your credits') +
       '. The records of your payments are kept.',
   };
+}
+
+function totalOf({ balances }: Wallet): number {
+  return balances.spendable + balances.locked + balances.held + balances.heldGranted;
 }
 
 const withoutSchedule = (key: string, value: unknown) => (key === 'dueMs' || key === 'version' ? 0 : value);

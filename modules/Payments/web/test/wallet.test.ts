@@ -60,3 +60,12 @@ it.each([
   const payouts = [{ state: 'Pending', atMs: Date.now() - ageMs, credits: 5, reference: '' }];
   expect((await showWallet({ payouts, ...more })).textContent).toContain(expected);
 });
+
+it('counts held and locked credits in the warning before a deletion', async () => {
+  answerWith({ balances: { spendable: 2, locked: 10, held: 30, heldGranted: 283.05 } });
+  const section = createSection({} as Device, { run: async () => {}, confirmThen() {} });
+  expect(section.deletionWarning()).toContain('all your credits');
+
+  await section.refresh();
+  expect(section.deletionWarning()).toContain('325.05 credits');
+});
