@@ -39,7 +39,16 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
         "EGGAME204",
         "The initializer of a server-only member would reach browsers",
         "the initializer of {0} is part of its class's constructor, which is sent to browsers: make it a constant, or "
-            + "move it into a static class with [ServerOnly]"
+            + "move it into a static class with [ServerOnly]",
+        DiagnosticSeverity.Error
+    );
+
+    private static readonly DiagnosticDescriptor ConstantCopied = Describe(
+        "EGGAME207",
+        "A server-only constant would reach browsers",
+        "{0} is sent to browsers, and the compiler copies the value of {1} into it: make {1} a static readonly field "
+            + "of a [ServerOnly] class, and use it only if !ctx.IsPrediction",
+        DiagnosticSeverity.Error
     );
 
     private static readonly DiagnosticDescriptor TableInEffect = Describe(
@@ -68,7 +77,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
 
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics =>
-        [ServerOnlyUsed, InternalReducer, Secret, Initializer, TableInEffect, SecretInTick];
+        [ServerOnlyUsed, InternalReducer, Secret, Initializer, TableInEffect, SecretInTick, ConstantCopied];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
@@ -179,7 +188,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             {
                 if (IsServerOnly(used) && used is IFieldSymbol { IsConst: true })
                 {
-                    Warn(ServerOnlyUsed, location, name, used.Name, "the compiler copies its value here");
+                    Warn(ConstantCopied, location, name, used.Name);
                 }
                 else if (IsServerOnly(used) && !isGuarded)
                 {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Egregore.Protocol;
 using Egregore.Server.Core.Telemetry;
@@ -12,7 +13,8 @@ namespace Egregore.Server.Core;
 /// </summary>
 /// <remarks>
 /// The parts together hold, for each table: <c>name | u32 version | u32 length | layout | u32 count |
-/// (u32 length | row)*</c>.
+/// (u32 length | row)*</c>. The layout ends with a type <c>$privacy</c>, whose note is the table's
+/// <see cref="StoredTable.Privacy"/>, and whose members are its private fields.
 /// </remarks>
 internal sealed class CarriedRows(Game game, Transactor transactor, WorldLog log)
 {
@@ -20,6 +22,7 @@ internal sealed class CarriedRows(Game game, Transactor transactor, WorldLog log
     private const int BytesMax = 8 << 20;
 
     private const int PartBytes = 15_000;
+    private const string PrivacyType = "$privacy";
 
     private readonly Table<CarriedPart, int> _parts = transactor.Db.Table<CarriedPart, int>();
 
@@ -68,7 +71,14 @@ internal sealed class CarriedRows(Game game, Transactor transactor, WorldLog log
                 continue;
             try
             {
-                var stored = StoredTable.Of(table.Definition) with { Schema = schema, Version = version };
+                var privacy = TypeLayout.Of(schema).Types.GetValueOrDefault(PrivacyType);
+                var stored = StoredTable.Of(table.Definition) with
+                {
+                    Schema = schema,
+                    Version = version,
+                    Privacy = int.Parse(privacy?.Note ?? "0", CultureInfo.InvariantCulture),
+                    PrivateFields = privacy?.Members.ConvertAll(field => field.Name) ?? [],
+                };
                 Replace(table, Convert(new TableMigration(stored, table.Definition), rows, table));
                 tables.Remove(table);
             }
@@ -95,11 +105,28 @@ internal sealed class CarriedRows(Game game, Transactor transactor, WorldLog log
     private static bool IsNamed(TableDefinition table, string name) =>
         table.Name == name || table.EarlierNames.Any(earlier => SchemaWording.IsSameName(earlier, name));
 
-    /// <exception cref="MigrationException">The rows would change their meaning.</exception>
-    private static object[] Convert(TableMigration migration, List<byte[]> rows, Table table) =>
-        rows.Count > 0 && migration.Steps.Find(step => step.Kind == SchemaStepKind.Refuse) is { } refusal
-            ? throw new MigrationException(refusal.Table, refusal.Text)
+    /// <exception cref="MigrationException">The rows would change their meaning, or show a secret.</exception>
+    private static object[] Convert(TableMigration migration, List<byte[]> rows, Table table)
+    {
+        var refusals = migration
+            .Steps.Where(step => step.Kind == SchemaStepKind.Refuse)
+            .Select(step => step.Text)
+            .Concat(PrivacyComparison.FindRevelations(migration.Stored, migration.Table, () => "rows"));
+        return rows.Count > 0 && refusals.FirstOrDefault() is { } refusal
+            ? throw new MigrationException(migration.Table.Name, refusal)
             : [.. rows.Select(row => migration.Convert(row, table)).OfType<object>()];
+    }
+
+    private static string LayoutOf(TableDefinition table)
+    {
+        string[] entries =
+        [
+            .. TypeLayout.EntriesOf(table.Schema),
+            $"table|{PrivacyType}|{StoredTable.PrivacyOf(table)}",
+            .. table.PrivateFieldNames.Select((name, i) => $"{i}|{name}||||"),
+        ];
+        return $"{string.Join(';', entries)};";
+    }
 
     /// <summary>Null if it needs more than the given bytes.</summary>
     private static byte[]? Encode(Table table, int bytesMax)
@@ -107,7 +134,7 @@ internal sealed class CarriedRows(Game game, Transactor transactor, WorldLog log
         var to = new PartWriter();
         to.Text(table.Definition.Name);
         to.UInt32((uint)table.Definition.Version);
-        Add(Encoding.UTF8.GetBytes($"{string.Join(';', TypeLayout.EntriesOf(table.Definition.Schema))};"));
+        Add(Encoding.UTF8.GetBytes(LayoutOf(table.Definition)));
         to.UInt32((uint)table.Count);
         foreach (var row in table.Objects.TakeWhile(_ => to.Length <= bytesMax))
         {

@@ -9,9 +9,18 @@ public sealed partial class EgregoreWorlds
 {
     private const int LeaseRetryMs = 100;
 
+    /// <summary>
+    /// What <see cref="ExportAccountAsync"/> leaves out unless it includes private data: the names of tables, and of
+    /// fields as <c>table.field</c>.
+    /// </summary>
+    public IReadOnlyList<string> ExportOmissions => _shared.Data?.ExportOmissions ?? [];
+
     /// <summary>Returns a player's rows of all account-scoped tables, by the tables' names.</summary>
     /// <param name="player">The player, who need not be online.</param>
-    /// <param name="includePrivate">Whether to include private tables, which the game hides from the player.</param>
+    /// <param name="includePrivate">
+    /// Whether to include what the game hides from the player. Otherwise private fields are empty, and hidden tables
+    /// are missing, unless a table is <see cref="TableAttribute.Exported"/>.
+    /// </param>
     /// <exception cref="InvalidOperationException">The shared tables cannot be read at the moment.</exception>
     public Task<IReadOnlyDictionary<string, IReadOnlyList<object>>> ExportAccountAsync(
         PeerId player,

@@ -73,7 +73,8 @@ public sealed class WorldBuilder
     internal bool SharesPlayers =>
         HasLeaderboards || _tables.Exists(table => table is { IsShared: true, HasPlayers: true });
 
-    internal bool HasLeaderboards => _tables.Exists(table => table is { IsHidden: false, Rankings.Count: > 0 });
+    internal bool HasLeaderboards =>
+        _tables.Exists(table => !table.IsHidden && table.Rankings.Exists(one => one.IsPublic));
 
     /// <summary>Registers a table. The result is the handle to its rows: <c>ctx.Db.Table(handle)</c>.</summary>
     /// <param name="name">Lower-case letters, digits, <c>-</c> and <c>_</c>, at most 48; never changed once a world has

@@ -26,7 +26,7 @@ public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<Brow
             [Reducer(Predicted = true)]
             private void Wave(ReducerContext ctx) => Notes.Put(new(0, ctx.IsPrediction ? "shown-predicted" : "waved"));
 
-            [Effect(OnSuccess = nameof(Announced))]
+            [ServerOnly, Effect(OnSuccess = nameof(Announced))]
             private async Task Announce(EffectContext ctx, int id) =>
                 await ctx.Http.PostAsJsonAsync(ctx.Config["Webhook"], new { id, Signature, Words.All, Vault.Code });
 
@@ -143,7 +143,7 @@ public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<Brow
         Assert.Contains("shown-predicted", bundle.Output);
     }
 
-    /// <summary>A program that runs a server has the whole game. Only one that players get is warned.</summary>
+    /// <summary>A program that runs a server has the whole game. One with local rooms lacks its secrets.</summary>
     private static async Task CheckHostsAsync(Maker maker)
     {
         (string Package, string Program, bool IsWarned)[] hosts =
@@ -160,8 +160,9 @@ public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<Brow
             Assert.Equal(isWarned, log.Contains("warning EGWHOLE", StringComparison.Ordinal));
             Assert.Equal(["MyGame.dll"], ShippedFiles.With("hush-reducer", output));
             Assert.Equal(isWarned ? [] : ["appsettings.json"], ShippedFiles.With("hush-url", output));
-            Assert.Equal(["Vault.dll"], ShippedFiles.With("hush-library", output));
-            Assert.Contains("Desktop.deps.json", ShippedFiles.With("Vault.dll", output));
+            Assert.Equal(isWarned ? [] : ["MyGame.dll"], ShippedFiles.With("hush-class", output));
+            Assert.Equal(isWarned ? [] : ["Vault.dll"], ShippedFiles.With("hush-library", output));
+            Assert.Equal(!isWarned, ShippedFiles.With("Vault.dll", output).Contains("Desktop.deps.json"));
         }
 
         // Nothing of it stays behind.

@@ -74,6 +74,22 @@ public sealed partial class CarriedRowsTests
         }
     }
 
+    [Fact]
+    public void A_deploy_shows_only_the_secrets_that_the_game_has_declared()
+    {
+        Func<Game> release = () => new Poker();
+        var world = new TestWorld(() => release());
+        world.Call(Poker.Calls.Deal());
+
+        world.StopServer();
+        release = () => new OpenPoker();
+        world.StartServer();
+
+        Assert.Empty(world.Rows<OpenPoker.Card>());
+        Assert.Empty(world.Rows<OpenPoker.Bluff>());
+        Assert.Equal([new OpenPoker.Tell(1, 7)], world.Rows<OpenPoker.Tell>());
+    }
+
     private static void Restart(TestWorld<Pond> world, bool kill)
     {
         world.StopServer(kill);
@@ -110,6 +126,38 @@ public sealed partial class CarriedRowsTests
 
         [Migration]
         private static Swan? FromDuck(long id, int lives) => new(id, 10 * lives);
+    }
+
+    public sealed partial class Poker : Game
+    {
+        [Table(Durable = false, Private = true)]
+        public partial record Card([Key] int Id);
+
+        [Table(Durable = false)]
+        public partial record Bluff([Key] int Id, [Private] string TrueHand);
+
+        [Table(Durable = false)]
+        public partial record Tell([Key] int Id, [Private] int Blinks);
+
+        [Reducer]
+        private void Deal(ReducerContext ctx)
+        {
+            Cards.Put(new(1));
+            Bluffs.Put(new(1, "nothing"));
+            Tells.Put(new(1, 7));
+        }
+    }
+
+    public sealed partial class OpenPoker : Game
+    {
+        [Table(Durable = false)]
+        public partial record Card([Key] int Id);
+
+        [Table(Durable = false)]
+        public partial record Bluff([Key] int Id, string TrueHand);
+
+        [Table(Durable = false)]
+        public partial record Tell([Key] int Id, [WasPrivate] int Blinks);
     }
 
     public sealed partial class Race(int version) : Game

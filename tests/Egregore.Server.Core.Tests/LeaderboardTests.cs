@@ -132,6 +132,8 @@ public sealed class LeaderboardTests
 
     [Theory]
     [InlineData(0, "secrets.skill", "", 1, 1, "no such leaderboard")]
+    [InlineData(0, "purses.coins", "", 1, 1, "no such leaderboard")]
+    [InlineData(0, "purses.fame", "1", 1, 1, "leave per out")]
     [InlineData(0, "records.visits", "", 1, 1, "no such leaderboard")]
     [InlineData(8, "records.wins", "", 1, 1, "at most 8")]
     [InlineData(-1, "records.wins", "", 1, 1, "at most 8")]

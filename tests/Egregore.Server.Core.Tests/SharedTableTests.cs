@@ -318,7 +318,7 @@ public sealed partial class SharedTableTests
 
         var (shared, board) = (_world.Server!.Shared!, bob.Leaderboard("records.wins"));
         var export = shared.Export(ada.Id, includePrivate: false);
-        Assert.Equal(["items", "laps", "records", "rumours"], export.Keys.Order());
+        Assert.Equal(["items", "laps", "purses", "records", "rumours"], export.Keys.Order());
         Assert.Equal([new League.Item(1, ada.Id, "Ada")], export["items"]);
         Assert.Single(shared.Export(ada.Id, includePrivate: true)["secrets"]);
 

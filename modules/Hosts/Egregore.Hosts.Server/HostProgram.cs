@@ -6,7 +6,7 @@ using Egregore.Server.Pages;
 
 namespace Egregore.Hosts.Server;
 
-/// <summary>The .NET program with which a browser hosts a room: the server's core, and the whole game.</summary>
+/// <summary>The .NET program with which a browser hosts a room: the server's core, and all rules.</summary>
 internal static class HostProgram
 {
     private const string Worker = "Egregore.Hosts.Worker";

@@ -33,6 +33,7 @@ internal sealed class CheckCommand : Command
             foreach (var game in GameLibrary.GamesIn(library))
             {
                 errors.AddRange(new BrowserCheck(game).Problems.Select(problem => $"EGGAME028: {problem}"));
+                errors.AddRange(HostCheck.OfPages(game).Select(problem => $"EGGAME029: {problem}"));
                 TrialStart.Define(() => GameLibrary.Construct(game));
                 if (!isForeign)
                     await TrialStart.OpenAsync(GameLibrary.Construct(game));

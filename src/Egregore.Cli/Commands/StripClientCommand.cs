@@ -56,7 +56,11 @@ internal sealed class StripClientCommand : Command
         var game = FindGame(inputs);
         var own = Array.FindAll(inputs, path => !IsBeside(game, path));
         var paths = inputs.DistinctBy(Path.GetFileName).ToDictionary(path => Path.GetFileName(path));
-        foreach (var file in BrowserAssembly.CollectForClient(GameLibrary.Load(game).GetType().Assembly, own))
+        var type = GameLibrary.Load(game).GetType();
+        var secrecy = paths.ContainsKey(LocalRooms) ? Secrecy.OfHost : Secrecy.OfClient;
+        if (secrecy.IsHost && new HostCheck(type).Problems is [_, ..] problems)
+            throw new EgregoreEnvironmentException($"EGGAME029: {string.Join(' ', problems)}");
+        foreach (var file in BrowserAssembly.StripRules(type.Assembly, secrecy, own).Values)
         {
             paths[file.Name] = Path.Combine(folder, file.Name);
             File.WriteAllBytes(paths[file.Name], (optimizes ? file.Optimized : file).Bytes);
@@ -66,6 +70,14 @@ internal sealed class StripClientCommand : Command
         List<string> roots = [.. own, paths[Path.GetFileName(game)]];
         if (!isBrowser && paths.TryGetValue(Sandbox, out var sandbox))
             roots.Add(sandbox);
+        if (secrecy.IsHost)
+        {
+            // A room finds the parts of modules by their names too.
+            var ofGame = BrowserAssembly.CollectOriginals(type.Assembly).Select(one => one.GetName());
+            var libraries = ofGame.Where(name => !BrowserAssembly.IsOfEngine(name)).Select(name => name.Name + ".dll");
+            roots.AddRange([.. paths.Keys.Except(libraries).Select(name => paths[name]).Except(roots)]);
+        }
+
         return WithReferences(roots, paths);
     }
 
@@ -73,12 +85,11 @@ internal sealed class StripClientCommand : Command
     private static bool RunsServer(string[] inputs)
     {
         var projects = Array.FindAll(inputs, IsProjectOfRules);
-        return inputs.Any(path => Path.GetFileName(path) == LocalRooms)
-            || inputs
-                .Where(path => !BrowserAssembly.IsOfEngine(AssemblyName.GetAssemblyName(path)))
-                .Where(path => !projects.Any(project => IsBeside(project, path)))
-                .SelectMany(ReferencesOf)
-                .Any(Servers.Contains);
+        return inputs
+            .Where(path => !BrowserAssembly.IsOfEngine(AssemblyName.GetAssemblyName(path)))
+            .Where(path => !projects.Any(project => IsBeside(project, path)))
+            .SelectMany(ReferencesOf)
+            .Any(Servers.Contains);
     }
 
     /// <summary>The project of rules whose output has all the others.</summary>

@@ -76,6 +76,8 @@ internal sealed class DevServer(GameProject project, DevPages pages, string[] ar
         _running?.Dispose();
     }
 
+    private static string[] FindProblems(Type game) => [.. new BrowserCheck(game).Problems, .. HostCheck.OfPages(game)];
+
     private async Task<bool> ReplaceAsync(GameBuild build, CancellationToken cancel)
     {
         _refused?.Dispose();
@@ -83,7 +85,7 @@ internal sealed class DevServer(GameProject project, DevPages pages, string[] ar
         try
         {
             var (game, options, _) = Configure(build);
-            if (project.IsChecked && new BrowserCheck(game.GetType()).Problems is [_, ..] problems)
+            if (project.IsChecked && FindProblems(game.GetType()) is [_, ..] problems)
                 throw new EgregoreEnvironmentException(string.Join("\n\n", problems));
             var (steps, isRefused) = PreviewSchema(game, options);
             if (isRefused)

@@ -108,7 +108,7 @@ internal static class UnityPackage
         using var whole = ModuleDefinition.ReadModule(Path.Combine(folder, stripped.Name));
         var constants = whole
             .GetTypes()
-            .Where(type => !ServerCodeStripper.IsServerOnly(type))
+            .Where(type => !Secrecy.OfClient.Hides(type))
             .SelectMany(type => type.Fields)
             .Where(field => field is { IsPublic: true, IsLiteral: true, FieldType.IsPrimitive: true });
         return ServerCodeStripper.Rewrite(stripped.Bytes, folder, module =>

@@ -25,6 +25,12 @@ public sealed class TableAttribute : Attribute
     public bool Private { get; init; }
 
     /// <summary>
+    /// Whether a player who downloads its data gets its rows of this account-scoped table whole. Otherwise that file
+    /// leaves out private tables and fields, and tables with a visibility method but no owner. Default false.
+    /// </summary>
+    public bool Exported { get; init; }
+
+    /// <summary>
     /// Whether rows are stored in the journal. Default true. If false, they live in memory only: clients receive them
     /// like other rows, but after a restart, or after a room or zone has slept, the table has only the rows that
     /// <c>OnCreate</c> and <c>OnJoin</c> <see cref="ReducerContext.IsRebuild">rebuild</see>.
@@ -86,6 +92,13 @@ public sealed class NearbyAttribute : Attribute;
 /// </summary>
 [AttributeUsage(AttributeTargets.Parameter)]
 public sealed class PrivateAttribute : Attribute;
+
+/// <summary>
+/// Confirms that players may see the values that a field had while it was <see cref="PrivateAttribute">private</see>.
+/// Without it, the server refuses to start when such a field of a table with rows becomes public.
+/// </summary>
+[AttributeUsage(AttributeTargets.Parameter)]
+public sealed class WasPrivateAttribute : Attribute;
 
 /// <summary>
 /// Quantizes a field of a table: clients get it rounded to a multiple of a step, so small changes cost nothing. A
@@ -225,13 +238,17 @@ public sealed class IndexAttribute : Attribute;
 /// Makes a numeric field or computed property of an account-scoped or game-scoped table a leaderboard. Reducers read it
 /// as <c>RecordsByWins</c>, and pages as <c>world.leaderboard("records.wins")</c>.
 /// </summary>
-/// <remarks>
-/// Unless the table is private, every player can see the field, the key and the player of its entries, even if the
-/// table has an owner or a visibility method. Scores are compared as <c>double</c>, which is exact up to 2^53.
-/// </remarks>
+/// <remarks>Scores are compared as <c>double</c>, which is exact up to 2^53.</remarks>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
 public sealed class RankedAttribute : Attribute
 {
+    /// <summary>
+    /// Whether every player can see the score, the key and the player of its entries. If false, only reducers can.
+    /// Default true, unless the table is private. You must set it if the table has an owner or a visibility method, or
+    /// if the score is a computed property and the table has a private field.
+    /// </summary>
+    public bool Public { get; init; } = true;
+
     /// <summary>Whether the lowest score is the best, as for lap times. Default false.</summary>
     public bool Ascending { get; init; }
 

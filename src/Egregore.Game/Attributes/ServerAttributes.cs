@@ -37,16 +37,23 @@ public sealed class EffectAttribute : Attribute
 }
 
 /// <summary>
-/// Keeps a class, method, property or constant out of the code that browsers download. The build warns if code that
-/// runs in a browser uses it.
+/// Keeps a class, method, property or constant out of all code that players get. The build fails if code that runs on
+/// a player's device needs it.
 /// </summary>
 /// <remarks>
 /// Effects, reducers that are not predicted, and private code that only they use are left out without this attribute. A
 /// field's initializer runs wherever its class is used, so put secret data into a static class with this attribute.
-/// A client that can host a room contains the whole game.
+/// A client that can host a room gets all rules and effects that do not have this attribute.
 /// </remarks>
 [AttributeUsage(
     AttributeTargets.Class | AttributeTargets.Method | AttributeTargets.Property | AttributeTargets.Field,
     Inherited = false
 )]
-public sealed class ServerOnlyAttribute : Attribute;
+public sealed class ServerOnlyAttribute : Attribute
+{
+    /// <summary>
+    /// Whether a client that can host a room gets it, and so anybody can download it. It has no effect in a game that
+    /// players cannot host, or inside a server-only class without it. Default false.
+    /// </summary>
+    public bool VisibleToHosts { get; init; }
+}

@@ -39,7 +39,8 @@ internal static class LeaderboardViews
     public static IEnumerable<(string Name, TableDefinition Table, int Index)> Of(WorldDefinition world) =>
         world
             .Tables.Where(table => !table.IsHidden)
-            .SelectMany(table => table.Rankings.Select((field, i) => ($"{table.Name}.{field.Name}", table, i)));
+            .SelectMany(table => table.Rankings.Select((field, i) => ($"{table.Name}.{field.Name}", table, i)))
+            .Where(board => board.table.Rankings[board.i].IsPublic);
 
     /// <summary>
     /// Finds a leaderboard by its name in C#, on a page or in the schema. The table is null if there is no match.

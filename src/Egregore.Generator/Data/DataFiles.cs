@@ -72,11 +72,16 @@ internal static class DataFiles
         var access = SyntaxFacts.GetText(property.DeclaredAccessibility);
         heads.ForEach(code.Open);
         code.Line($"{access} static partial {type} @{property.Name} => {holder}.Value;");
-        code.Line(Symbols.Find(property, "ServerOnly") is null ? "" : "[global::Egregore.ServerOnly]");
+        var mark = Symbols.Find(property, "ServerOnly");
+        var isHosted = mark is not null && Symbols.Argument(mark, "VisibleToHosts") is true;
+        code.Line(
+            mark is null ? "" : $"[global::Egregore.ServerOnly(VisibleToHosts = {(isHosted ? "true" : "false")})]"
+        );
         code.Open($"private static class {holder}");
         var (value, text) = Compile(output, property, files, code);
         var hash = (property.Name + text).Aggregate(2166136261, (sum, next) => unchecked((sum ^ next) * 16777619));
-        code.Line($"public const ushort Hash = {(hash >> 16) ^ (hash & 0xFFFF)};");
+        if (mark is null)
+            code.Line($"public const ushort Hash = {(hash >> 16) ^ (hash & 0xFFFF)};");
         code.Line($"public static readonly {type} Value = {value};");
         code.Close();
         heads.ForEach(_ => code.Close());

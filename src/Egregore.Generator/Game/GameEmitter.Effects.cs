@@ -34,7 +34,7 @@ internal static partial class GameEmitter
         var parameters = string.Join(", ", call.Parameters.Select(parameter => $"{parameter.Type} {parameter.Name}"));
         var values = string.Join(", ", call.Parameters.Select(parameter => parameter.Name));
         code.Line($"/// <summary>For <c>ctx.Compute</c>: passes the task's result to <c>{call.Name}</c>.</summary>");
-        code.Line($"[{Sdk}ServerOnly]");
+        code.Line($"[{Sdk}ServerOnly(VisibleToHosts = true)]");
         code.Line($"internal static {Sdk}Tasks.TaskCallback<{effect.ResultType}> {call.Method}({parameters}) =>");
         code.Line(
             $"    new({CodeWriter.Quote(call.Name)}, {Sdk}Protocol.FlatTable.ToArray(new {call.Arguments}({values})));"
@@ -51,7 +51,7 @@ internal static partial class GameEmitter
     )
     {
         code.Line();
-        code.Line($"[{Sdk}ServerOnly]");
+        code.Line($"[{Sdk}ServerOnly(VisibleToHosts = true)]");
         code.Open($"private void {RegisterEffects}({World}WorldBuilder world)");
         foreach (var effect in game.Effects.Where(effect => tables.ContainsKey(effect.Call.Arguments)))
         {

@@ -194,7 +194,8 @@ internal static partial class GameEmitter
             table.Rankings.Select(ranking =>
                 $".Ranked({CodeWriter.Quote(ranking.Name)}, static row => row.@{ranking.Member}, "
                 + $"{(ranking.IsAscending ? "true" : "false")}, "
-                + $"{(ranking.Per.Length > 0 ? "static row => " + Text("row.@" + ranking.Per) : "null")})"
+                + $"{(ranking.Per.Length > 0 ? "static row => " + Text("row.@" + ranking.Per) : "null")}, "
+                + $"{(ranking.IsPublic ? "true" : "false")})"
             )
         );
 

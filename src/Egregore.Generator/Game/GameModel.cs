@@ -158,7 +158,15 @@ internal sealed record IndexModel(string Name, string Member, string Type, strin
 /// <param name="IsAscending">Whether the lowest score is the best.</param>
 /// <param name="Per">The member whose values each have their own ranking; empty if there is none.</param>
 /// <param name="PerType">Its type.</param>
-internal sealed record RankingModel(string Name, string Member, bool IsAscending, string Per, string PerType);
+/// <param name="IsPublic">Whether players may watch it.</param>
+internal sealed record RankingModel(
+    string Name,
+    string Member,
+    bool IsAscending,
+    string Per,
+    string PerType,
+    bool IsPublic
+);
 
 /// <param name="Method">The game's method.</param>
 /// <param name="Name">Its registered name, in snake case.</param>

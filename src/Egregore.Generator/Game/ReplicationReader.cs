@@ -9,7 +9,15 @@ namespace Egregore.Generator.Game;
 internal static class ReplicationReader
 {
     /// <summary>The attributes that only a table's fields can have.</summary>
-    public static readonly string[] Attributes = ["Private", "Precision", "Nearby", "Controlled", "Radius"];
+    public static readonly string[] Attributes =
+    [
+        "Private",
+        "WasPrivate",
+        "Precision",
+        "Nearby",
+        "Controlled",
+        "Radius",
+    ];
 
     /// <summary>The attributes whose fields clients need.</summary>
     private static readonly string[] Public =
@@ -51,6 +59,13 @@ internal static class ReplicationReader
             code.Append(".Fast()");
             var isAtomic = Argument(table, "Atomic") is true;
             Check(record, !isAtomic, $"the fast rows of {record.Name} arrive one by one: remove Fast or Atomic");
+        }
+
+        if (Argument(table, "Exported") is true)
+        {
+            code.Append(".Exported()");
+            var isOfAccount = Argument(table, "Scope") is 1;
+            Check(record, isOfAccount, $"only an account's rows are exported: give {record.Name} Scope.Account");
         }
 
         if (Argument(table, "Range") is int range)
@@ -109,14 +124,21 @@ internal static class ReplicationReader
             var other = Public.FirstOrDefault(name => Find(field, name) is not null);
             other ??= ManagedFields.Managed(TypeOf(field)) is null ? null : "Smooth";
             Check(field, other is null, $"clients need {field.Name}, because it is [{other}]: remove [Private]");
+            Check(field, Find(field, "WasPrivate") is null, $"{field.Name} is private again: remove [WasPrivate]");
         }
 
         var cleared = string.Join(
             ", ",
             With("Private").Select(field => $"@{field.Name} = {context.Graph.EmptyOf(TypeOf(field)) ?? "default"}")
         );
-        code.Append(cleared.Length == 0 ? "" : $".PrivateFields(static row => row with {{ {cleared} }})");
+        if (cleared.Length > 0)
+            code.Append($".PrivateFields([{NamesWith("Private")}], static row => row with {{ {cleared} }})");
+        if (With("WasPrivate").Any())
+            code.Append($".FormerlyPrivateFields([{NamesWith("WasPrivate")}])");
         return isValid ? code.ToString() : "";
+
+        string NamesWith(string attribute) =>
+            string.Join(", ", With(attribute).Select(field => $"\"{GameNames.Snake(field.Name)}\""));
 
         IEnumerable<ISymbol> With(string attribute) => members.Where(member => Find(member, attribute) is not null);
 

@@ -73,7 +73,11 @@ internal static class SharedTableReader
             var per = Argument(ranked, "Per") as string;
             var groupField = members.FirstOrDefault(other => other.Name == per);
             var group = groupField is null ? null : TypeOf(groupField);
-            if ((ProblemOfScore(member) ?? ProblemOfGroup(per, groupField)) is { } problem)
+            var isPublic = Argument(ranked, "Public") as bool?;
+            var problem = ProblemOfScore(member)
+                ?? ProblemOfGroup(per, groupField)
+                ?? ProblemOfAudience(member, isPublic);
+            if (problem is not null)
             {
                 context.Fail(GameErrorKind.Ranked, member, problem);
                 continue;
@@ -84,7 +88,8 @@ internal static class SharedTableReader
                     member.Name,
                     Argument(ranked, "Ascending") is true,
                     per ?? "",
-                    group is null ? "" : TypeNames.CSharp(group)
+                    group is null ? "" : TypeNames.CSharp(group),
+                    isPublic ?? true
                 )
             );
         }
@@ -110,6 +115,24 @@ internal static class SharedTableReader
             return Find(field, "Private") is not null
                 ? $"a leaderboard would reveal {per}, which is [Private]: remove one of the two"
                 : null;
+        }
+
+        string? ProblemOfAudience(ISymbol member, bool? isPublic)
+        {
+            if (Argument(Find(record, "Table")!, "Private") is true)
+                return isPublic is true ? $"{record.Name} is private: remove Private, or Public = true" : null;
+            var secret =
+                member is IPropertySymbol ? members.FirstOrDefault(one => Find(one, "Private") is not null) : null;
+            var hidden =
+                members.Any(one => Find(one, "Owner") is not null) ? "has an [Owner]"
+                : VisibilityReader.HasMethod(context, record) ? "has a [Visibility] method"
+                : secret is not null ? $"may compute it from {secret.Name}, which is [Private]"
+                : null;
+            return hidden is null || isPublic is not null
+                ? null
+                : $"a leaderboard shows everybody {member.Name} with its row's key and player, but {record.Name} "
+                    + $"{hidden}: write [Ranked(Public = true)] to allow that, "
+                    + "or Public = false to rank for reducers only";
         }
 
         static bool IsInteger(ITypeSymbol type) =>

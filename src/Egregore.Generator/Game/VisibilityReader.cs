@@ -85,17 +85,26 @@ internal static class VisibilityReader
         }
     }
 
+    /// <summary>Whether a visibility method decides who sees a table's rows.</summary>
+    public static bool HasMethod(DeclarationContext context, INamedTypeSymbol record) =>
+        context.Methods.Any(method =>
+            Find(method, "Visibility") is not null && SymbolEqualityComparer.Default.Equals(RowOf(method), record)
+        );
+
+    private static ITypeSymbol? RowOf(IMethodSymbol method) =>
+        (method.Parameters.Length - (TakesContext(method) ? 1 : 0), method.ReturnType) switch
+        {
+            (2, { SpecialType: SpecialType.System_Boolean }) => method.Parameters.Last().Type,
+            (1, INamedTypeSymbol { Name: "IEnumerable" or "IReadOnlyList" or "List", Arity: 1 } rows) =>
+                rows.TypeArguments[0],
+            _ => null,
+        };
+
     /// <returns>The error message, or null if the method is valid.</returns>
     private static string? TryAssign(DeclarationContext context, List<TableModel> tables, IMethodSymbol method)
     {
         var parameters = method.Parameters.Skip(TakesContext(method) ? 1 : 0).ToArray();
-        var row = (parameters, method.ReturnType) switch
-        {
-            ({ Length: 2 }, { SpecialType: SpecialType.System_Boolean }) => parameters[1].Type,
-            ({ Length: 1 }, INamedTypeSymbol { Name: "IEnumerable" or "IReadOnlyList" or "List", Arity: 1 } rows) =>
-                rows.TypeArguments[0],
-            _ => null,
-        };
+        var row = RowOf(method);
         var isByTeam = row is not null && parameters[0].Type.SpecialType == SpecialType.System_Int32;
         if (
             row is null

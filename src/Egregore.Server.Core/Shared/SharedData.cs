@@ -148,13 +148,24 @@ internal sealed partial class SharedData : IDisposable
         Run(
             _ =>
                 AccountTables()
-                    .Where(table => includePrivate || !table.Definition.IsHidden)
+                    .Where(table => includePrivate || AccountExport.Includes(table.Definition))
                     .ToDictionary(
                         table => table.Definition.Name,
-                        IReadOnlyList<object> (table) => [.. table.RowsOfPlayer(player)]
+                        IReadOnlyList<object> (table) =>
+                            [
+                                .. table
+                                    .RowsOfPlayer(player)
+                                    .Select(row =>
+                                        includePrivate ? row : AccountExport.ForPlayer(table.Definition, row)
+                                    ),
+                            ]
                     ),
             needsLatest: true
         );
+
+    /// <summary>The tables and fields that an export without private data leaves out.</summary>
+    public IReadOnlyList<string> ExportOmissions =>
+        [.. AccountTables().SelectMany(table => AccountExport.OmissionsOf(table.Definition))];
 
     /// <summary>Deletes a player's account-scoped rows and its name, durably.</summary>
     /// <returns>False if it has asked another region for the player's lease; try again in a moment.</returns>

@@ -80,16 +80,16 @@ internal sealed class BrowserAssembly
         return [.. Collect(game, follows, assembly => Of(assembly)._references).Select(Of)];
 
         BrowserAssembly Of(Assembly assembly) =>
-            Games.GetValue(game, static one => StripRules(one)).GetValueOrDefault(assembly)
+            Games.GetValue(game, static one => StripRules(one, Secrecy.OfClient)).GetValueOrDefault(assembly)
             ?? Libraries.GetValue(assembly, OfLibrary);
     }
 
     /// <summary>The game's assembly and its libraries of rules, with what a C# client's own assemblies use.</summary>
-    public static List<BrowserAssembly> CollectForClient(Assembly game, string[] clients) =>
-        [.. StripRules(game, clients).Values];
-
-    private static Dictionary<Assembly, BrowserAssembly> StripRules(Assembly game, params string[] clients) =>
-        Strip(CollectRules(game), isGame: true, clients);
+    public static Dictionary<Assembly, BrowserAssembly> StripRules(
+        Assembly game,
+        Secrecy secrecy,
+        params string[] clients
+    ) => Strip(CollectRules(game), isGame: true, secrecy, clients);
 
     /// <summary>The game's assembly, and each library that uses the engine, directly or through another.</summary>
     public static List<Assembly> CollectRules(Assembly game)
@@ -121,16 +121,17 @@ internal sealed class BrowserAssembly
     /// <summary>The engine's modules keep their server parts in assemblies of their own, except for effects.</summary>
     private static BrowserAssembly OfLibrary(Assembly library) =>
         library.GetReferencedAssemblies().Any(one => one.Name == "Egregore.Effects")
-            ? Strip([library], isGame: false)[library]
+            ? Strip([library], isGame: false, Secrecy.OfClient)[library]
             : new(library, File.ReadAllBytes(library.Location), IsOfEngine(library.GetName()));
 
     private static Dictionary<Assembly, BrowserAssembly> Strip(
         List<Assembly> assemblies,
         bool isGame,
+        Secrecy secrecy,
         params string[] clients
     ) =>
         ServerCodeStripper
-            .Strip([.. assemblies.Select(one => one.Location)], isGame, clients)
+            .Strip([.. assemblies.Select(one => one.Location)], isGame, secrecy, clients)
             .Zip(assemblies, (copy, assembly) =>
                 (assembly, new BrowserAssembly(assembly, copy.Image, !isGame, copy.References))
             )

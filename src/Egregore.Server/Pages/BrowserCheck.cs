@@ -37,11 +37,12 @@ internal sealed partial class BrowserCheck
         using var resolver = new ServerCodeStripper.Resolver(Path.GetDirectoryName(game.Assembly.Location)!);
         ModuleDefinition[] modules = [.. rules.Select(one => resolver.Read(File.ReadAllBytes(one.Location)))];
         _modules = NamesOf(others[true]);
-        _code = new ClientCode(NamesOf(rules), NamesOf(others[false]), new ServerCodeStripper(modules, isGame: true));
+        var stripper = new ServerCodeStripper(modules, isGame: true, Secrecy.OfClient);
+        _code = new ClientCode(NamesOf(rules), NamesOf(others[false]), stripper);
         foreach (var (method, instruction) in _code.Walk(modules[0].GetType(game.FullName!.Replace('+', '/'))))
             Check(method, instruction.Operand);
         foreach (var method in _code.Stripped)
-            Report(NameOf(method), _code.CallersOf(method), OnlyOnServer, StrippedAdvice);
+            Report(ClientCode.NameOf(method), _code.CallersOf(method), OnlyOnServer, StrippedAdvice);
 
         static HashSet<string> NamesOf(IEnumerable<System.Reflection.Assembly> assemblies) =>
             [.. assemblies.Select(one => one.GetName().Name!)];
@@ -57,22 +58,21 @@ internal sealed partial class BrowserCheck
     {
         switch (operand)
         {
-            case string text when ServerCodeStripper.IsServerResource(text):
-                if (caller.Module.Resources.Any(resource => resource.Name == text))
-                    Report($"the resource {text}", caller, OnlyOnServer, ServerAdvice, "reads");
+            case string text when Secrecy.OfClient.HidesResource(caller.Module, text):
+                Report($"the resource {text}", caller, OnlyOnServer, ServerAdvice, "reads");
                 break;
             // Without its class's initializer, the field would silently be empty.
             case FieldReference field when IsStrippable(field.DeclaringType):
-                if (ServerCodeStripper.IsServerOnly(field.DeclaringType.Resolve()))
+                if (Secrecy.OfClient.Hides(field.DeclaringType.Resolve()))
                     Report($"{field.DeclaringType.Name}.{field.Name}", caller, OnlyOnServer, StrippedAdvice, "uses");
                 break;
             case MethodReference called when _code.IsOwn(called.DeclaringType):
                 if (called.Resolve() is { IsPInvokeImpl: true })
-                    Report(NameOf(called), caller, "is native code", ServerAdvice);
+                    Report(ClientCode.NameOf(called), caller, "is native code", ServerAdvice);
                 break;
             case MethodReference called when IsStrippable(called.DeclaringType):
-                if (called.Resolve() is { } method && ServerCodeStripper.IsSecret(method))
-                    Report(NameOf(called), caller, OnlyOnServer, ServerAdvice);
+                if (called.Resolve() is { } method && Secrecy.OfClient.Hides(method))
+                    Report(ClientCode.NameOf(called), caller, OnlyOnServer, ServerAdvice);
                 break;
             case MethodReference called:
                 CheckFramework(called, caller);
@@ -91,11 +91,11 @@ internal sealed partial class BrowserCheck
         if (name.StartsWith("System.Reflection.Emit.", StringComparison.Ordinal) && HasFallback(caller.Module))
             return;
         if (Unavailable().IsMatch(name))
-            Report(NameOf(called), caller, "browsers do not have", ServerAdvice);
+            Report(ClientCode.NameOf(called), caller, "browsers do not have", ServerAdvice);
         else if (name.StartsWith("System.Text.Json.", StringComparison.Ordinal) && Has("RequiresUnreferencedCode"))
-            Report(NameOf(called), caller, "needs reflection", JsonAdvice);
+            Report(ClientCode.NameOf(called), caller, "needs reflection", JsonAdvice);
         else if (!Everywhere().IsMatch(name) && IsOfFramework(called) && Has("UnsupportedOSPlatform", "browser"))
-            Report(NameOf(called), caller, "browsers do not have", ServerAdvice);
+            Report(ClientCode.NameOf(called), caller, "browsers do not have", ServerAdvice);
 
         bool Has(string attribute, string? argument = null) =>
             called.Resolve() is { } method
@@ -126,23 +126,10 @@ internal sealed partial class BrowserCheck
     {
         if (Problems.Count == ProblemsMax || !_reported.Add(name))
             return;
-        // The compiler's and the generator's methods mean nothing to the reader.
-        var named = callers
-            .Where(one => one.Name != "Register")
-            .Select(NameOf)
-            .Where(one => !one.Contains('<', StringComparison.Ordinal));
-        var path = string.Join(" > ", named.Distinct());
+        var path = ClientCode.Describe(callers);
         var subject = path.Length == 0 ? name : $"{path}. It {verb} {name}";
         Problems.Add($"Browsers run {subject}, which {reason}. {advice}.");
     }
-
-    private static string NameOf(MethodReference method) =>
-        method.Name switch
-        {
-            ".ctor" => $"new {method.DeclaringType.Name}",
-            ".cctor" => $"the static initializers of {method.DeclaringType.Name}",
-            _ => $"{method.DeclaringType.Name}.{method.Name}",
-        };
 
     /// <summary>Files, networks, threads, generated code, and cryptography beyond <c>Roots.xml</c>.</summary>
     [GeneratedRegex(

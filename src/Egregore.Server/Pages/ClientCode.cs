@@ -32,6 +32,24 @@ internal sealed class ClientCode(HashSet<string> rules, HashSet<string> librarie
     public IEnumerable<MethodDefinition> CallersOf(MethodDefinition method) =>
         _callers[method] is { } caller ? CallersOf(caller).Append(caller) : [];
 
+    /// <summary>A chain of calls, without the compiler's and the generator's methods.</summary>
+    public static string Describe(IEnumerable<MethodDefinition> callers)
+    {
+        var named = callers
+            .Where(one => one.Name is not ("Register" or "RegisterEffects"))
+            .Select(NameOf)
+            .Where(one => !one.Contains('<', StringComparison.Ordinal));
+        return string.Join(" > ", named.Distinct());
+    }
+
+    public static string NameOf(MethodReference method) =>
+        method.Name switch
+        {
+            ".ctor" => $"new {method.DeclaringType.Name}",
+            ".cctor" => $"the static initializers of {method.DeclaringType.Name}",
+            _ => $"{method.DeclaringType.Name}.{method.Name}",
+        };
+
     /// <summary>Each instruction that clients can run, with its method.</summary>
     public IEnumerable<(MethodDefinition Method, Instruction Instruction)> Walk(TypeDefinition game)
     {
@@ -153,7 +171,7 @@ internal sealed class ClientCode(HashSet<string> rules, HashSet<string> librarie
     {
         if (method is null || !_callers.TryAdd(method, caller))
             return;
-        if (ServerCodeStripper.IsSecret(method))
+        if (stripper.Secrecy.Hides(method))
             Stripped.Add(method);
         // The runtime writes the body of an [UnsafeAccessor].
         else if (method.Body?.Instructions.Count > 0)

@@ -29,17 +29,18 @@ internal static class HostAssemblies
             : [.. world.ClientKernels.Keys];
 
     /// <summary>
-    /// The game with its server's code, its libraries, and the assemblies that a <see cref="DeviceServiceAttribute"/>
-    /// in any of them names.
+    /// The game without its secrets, its libraries, and the assemblies that a <see cref="DeviceServiceAttribute"/> in
+    /// any of them names.
     /// </summary>
     public static List<BrowserAssembly> Collect(Assembly game)
     {
+        var rules = BrowserAssembly.StripRules(game, Secrecy.OfHost);
         List<Assembly> found = [game];
         List<BrowserAssembly> copies = [];
         for (var i = 0; i < found.Count; i++)
         {
             var folder = Path.GetDirectoryName(found[i].Location)!;
-            var image = File.ReadAllBytes(found[i].Location);
+            var image = rules.GetValueOrDefault(found[i])?.Bytes ?? File.ReadAllBytes(found[i].Location);
             if (i > 0 && BrowserAssembly.IsOfEngine(found[i].GetName()))
             {
                 image = ServerCodeStripper.Rewrite(image, folder, RemoveServerPart);

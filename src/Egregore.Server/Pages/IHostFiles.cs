@@ -6,7 +6,7 @@ internal interface IHostFiles
     /// <summary>The member <c>hosts</c> of the game's description.</summary>
     object Description { get; }
 
-    /// <summary>The assembly behind a request's path, with its server-only code; or null.</summary>
+    /// <summary>The assembly behind a request's path, with all rules but without secrets; or null.</summary>
     BrowserAssembly? FindAssembly(string path);
 
     /// <summary>The generated script behind a request's path, or null.</summary>

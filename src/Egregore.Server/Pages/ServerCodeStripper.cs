@@ -20,7 +20,7 @@ internal sealed class ServerCodeStripper
     private readonly bool _mayRollBack;
     private readonly TypeDefinition[] _types;
 
-    /// <summary>Effects, <c>[ServerOnly]</c> code and <c>Main</c>. Their bodies never stay.</summary>
+    /// <summary>The methods that <see cref="Secrecy"/> hides. Their bodies never stay.</summary>
     private readonly HashSet<MethodDefinition> _secret;
 
     /// <summary>Rules that are not predicted. Their bodies stay only if code that stays calls them.</summary>
@@ -30,26 +30,31 @@ internal sealed class ServerCodeStripper
     /// <summary>The members that are not candidates. Each stays if its type does.</summary>
     private ILookup<TypeDefinition?, IMemberDefinition>? _others;
 
-    public ServerCodeStripper(ModuleDefinition[] modules, bool isGame)
+    public ServerCodeStripper(ModuleDefinition[] modules, bool isGame, Secrecy secrecy)
     {
+        Secrecy = secrecy;
         (_modules, _isGame, _types) = (modules, isGame, [.. modules.SelectMany(module => module.GetTypes())]);
         _names = [.. modules.Select(module => module.Assembly.Name.Name)];
         _mayRollBack = !isGame || modules[0].GetTypes().Where(IsGame).Any(MayRollBack);
         var methods = _types.SelectMany(type => type.Methods).Where(method => method.HasBody).ToArray();
-        _secret = [.. methods.Where(IsSecret)];
-        _rules = [.. methods.Where(method => !_secret.Contains(method) && IsServerRule(method))];
+        _secret = [.. methods.Where(secrecy.Hides)];
+        _rules = [.. methods.Where(method => !secrecy.IsHost && !_secret.Contains(method) && IsServerRule(method))];
         _overrides = _rules.Where(rule => rule.IsVirtual).ToLookup(rule => rule.Name);
     }
+
+    public Secrecy Secrecy { get; }
 
     /// <param name="paths">
     /// A game's assembly followed by its libraries of rules, which count as one program. Or else one engine module.
     /// </param>
     /// <param name="isGame">False for an engine module, whose public members other assemblies may use.</param>
+    /// <param name="secrecy">Who gets the copies.</param>
     /// <param name="clients">The paths of a C# client's own assemblies. What they use stays too.</param>
     /// <returns>Each copy, without symbols, and the names of the assemblies that it still uses.</returns>
     public static (byte[] Image, HashSet<string> References)[] Strip(
         string[] paths,
         bool isGame,
+        Secrecy secrecy,
         params string[] clients
     )
     {
@@ -59,7 +64,7 @@ internal sealed class ServerCodeStripper
         var used = clients
             .Select(path => resolver.Read(File.ReadAllBytes(path)))
             .SelectMany(client => client.GetMemberReferences().Concat(client.GetTypeReferences()));
-        new ServerCodeStripper(modules, isGame).Sweep(used);
+        new ServerCodeStripper(modules, isGame, secrecy).Sweep(used);
         return Array.ConvertAll(modules, module => DropUnusedReferences(Write(module), folder));
     }
 
@@ -92,6 +97,8 @@ internal sealed class ServerCodeStripper
     /// <remarks>What is not listed here counts as a client's code, so the build fails if that is stripped.</remarks>
     public bool IsStartedByServer(MethodDefinition method)
     {
+        if (Secrecy.IsHost)
+            return false;
         if (IsSimulated(method))
             return !_mayRollBack;
         if (IsReducer(method))
@@ -107,8 +114,6 @@ internal sealed class ServerCodeStripper
             || (property is not null && (Has<PriorityAttribute>(property) || Has<DataAttribute>(property)));
     }
 
-    public static bool IsServerResource(string name) => name.StartsWith("server/", StringComparison.Ordinal);
-
     public static byte[] Write(ModuleDefinition module)
     {
         // ReadyToRun code is not written.
@@ -121,7 +126,7 @@ internal sealed class ServerCodeStripper
     private void Sweep(IEnumerable<MemberReference> usedByClients)
     {
         MethodDefinition[] server = [.. _secret, .. _rules];
-        var candidates = Reach([.. server, .. server.Select(method => method.Body), .. _types.Where(IsServerOnly)]);
+        var candidates = Reach([.. server, .. server.Select(method => method.Body), .. _types.Where(Secrecy.Hides)]);
         var members = _types.SelectMany(type => (IMemberDefinition[])[type, .. type.Methods, .. type.Fields]).ToArray();
         _others = members
             .Where(member => !candidates.Contains(member))
@@ -150,7 +155,7 @@ internal sealed class ServerCodeStripper
         foreach (var module in _modules)
         {
             RemoveWhere(module.Types, type => !live.Contains(type));
-            RemoveWhere(module.Resources, resource => IsServerResource(resource.Name));
+            RemoveWhere(module.Resources, resource => Secrecy.HidesResource(module, resource.Name));
             module.EntryPoint = null;
             module.Kind = ModuleKind.Dll;
         }
@@ -233,15 +238,6 @@ internal sealed class ServerCodeStripper
                     ? _overrides[called.Name].Append(own)
                     : _overrides[called.Name]
             );
-
-    public static bool IsSecret(MethodDefinition method) =>
-        method == method.Module.EntryPoint
-        || HasServerOnly(method)
-        || IsServerOnly(method.DeclaringType)
-        || method.Parameters.Any(parameter => parameter.ParameterType.FullName == typeof(EffectContext).FullName)
-        || method.DeclaringType.Properties.Any(one =>
-            (one.GetMethod == method || one.SetMethod == method) && HasServerOnly(one)
-        );
 
     private static bool TakesContext(MethodDefinition method) =>
         method.Parameters.FirstOrDefault()?.ParameterType.FullName == typeof(ReducerContext).FullName;
@@ -326,10 +322,10 @@ internal sealed class ServerCodeStripper
         );
 
     /// <summary>Whether it has <c>[Reducer]</c>, with <paramref name="flag"/> set if one is given.</summary>
-    private static bool IsReducer(MethodDefinition method, string? flag = null) =>
+    public static bool IsReducer(MethodDefinition method, string? flag = null) =>
         method.CustomAttributes.Any(attribute =>
             attribute.AttributeType.FullName == typeof(ReducerAttribute).FullName
-            && (flag is null || attribute.Properties.Any(one => one.Name == flag && one.Argument.Value is true))
+            && (flag is null || IsSet(attribute, flag))
         );
 
     private bool IsGame(TypeDefinition type) => IsGenerated(type) || OuterBaseOf(type) == typeof(Game).FullName;
@@ -349,12 +345,10 @@ internal sealed class ServerCodeStripper
     public static bool IsRegistration(MethodDefinition method) =>
         method.Name.StartsWith("<Register>", StringComparison.Ordinal) || method.Name == "Register";
 
-    public static bool IsServerOnly(TypeDefinition? type) =>
-        type is not null && (HasServerOnly(type) || IsServerOnly(type.DeclaringType));
+    public static bool IsSet(CustomAttribute attribute, string flag) =>
+        attribute.Properties.Any(one => one.Name == flag && one.Argument.Value is true);
 
-    private static bool HasServerOnly(ICustomAttributeProvider owner) => Has<ServerOnlyAttribute>(owner);
-
-    private static bool Has<TAttribute>(ICustomAttributeProvider owner) =>
+    public static bool Has<TAttribute>(ICustomAttributeProvider owner) =>
         owner.CustomAttributes.Any(attribute => attribute.AttributeType.FullName == typeof(TAttribute).FullName);
 
     private bool IsOwn(TypeReference type) =>

@@ -104,18 +104,10 @@ internal sealed class SchemaComparison(
         {
             _steps.Add(summary);
         }
-        if (StoredTable.PrivacyOf(table) < old.Privacy && !table.IsDeclaredPublic && HasRows(table.Id))
+        foreach (var problem in PrivacyComparison.FindRevelations(old, table, () => RowsText(table.Id, "row")))
         {
-            Add(
-                SchemaStepKind.Refuse,
-                table.Name,
-                $"the table was private, and players would now see its {RowsText(table.Id, "row")}. "
-                    + (
-                        old.Privacy == 1
-                            ? "Restore its [Owner] or [Visibility], or write [Table(WasPrivate = true)]"
-                            : "Write [Table(Private = true)], or [Table(WasPrivate = true)] to allow that"
-                    )
-            );
+            if (HasRows(table.Id))
+                Add(SchemaStepKind.Refuse, table.Name, problem);
         }
     }
 

@@ -94,8 +94,15 @@ internal sealed record StoredTable(string Name, uint Id, string KeyType, TableSc
     /// <summary>The version of its rows.</summary>
     public int Version { get; init; } = 1;
 
+    /// <summary>The names of the fields that players do not get.</summary>
+    public IReadOnlyList<string> PrivateFields { get; init; } = [];
+
     public static StoredTable Of(TableDefinition table) =>
-        new(table.Name, table.Id, table.KeyType, table.Schema, false, PrivacyOf(table)) { Version = table.Version };
+        new(table.Name, table.Id, table.KeyType, table.Schema, false, PrivacyOf(table))
+        {
+            Version = table.Version,
+            PrivateFields = table.PrivateFieldNames,
+        };
 
     public static int PrivacyOf(TableDefinition table) =>
         table.IsHidden ? 2

@@ -74,7 +74,7 @@ internal sealed record StoredSnapshotHeader(
             part.Text(table.Schema.Name);
             part.UInt64(table.Schema.Hash);
             part.UInt16(table.IsKept ? 1 : 0);
-            WriteFields(part, table.Schema);
+            WriteFields(part, table.Schema, table.PrivateFields);
         }
         foreach (var table in tables)
         {
@@ -93,7 +93,7 @@ internal sealed record StoredSnapshotHeader(
             part.Text(name);
             part.Text(arguments.Name);
             part.UInt64(arguments.Hash);
-            WriteFields(part, arguments);
+            WriteFields(part, arguments, privateFields: []);
             WriteLayout(part, arguments);
         }
         part.UInt32((uint)definition.ZoneCells);
@@ -103,7 +103,7 @@ internal sealed record StoredSnapshotHeader(
         }
     }
 
-    private static void WriteFields(PartWriter part, TableSchema schema)
+    private static void WriteFields(PartWriter part, TableSchema schema, IReadOnlyList<string> privateFields)
     {
         part.UInt16(schema.Fields.Length);
         foreach (var field in schema.Fields)
@@ -112,7 +112,8 @@ internal sealed record StoredSnapshotHeader(
             part.Text(field.Name);
             part.Text(field.Type);
             part.Text(field.Default);
-            part.UInt16((field.Required ? 1 : 0) | (field.Deprecated ? 2 : 0));
+            var isPrivate = privateFields.Contains(field.Name);
+            part.UInt16((field.Required ? 1 : 0) | (field.Deprecated ? 2 : 0) | (isPrivate ? 4 : 0));
         }
     }
 
@@ -153,9 +154,8 @@ internal static class StoredSnapshotReader
             var schema = reader.Text();
             var hash = reader.UInt64();
             var retained = reader.UInt16() != 0;
-            tables.Add(
-                new StoredTable(name, id, key, new TableSchema(schema, ReadFields(ref reader), hash), retained, 0)
-            );
+            var fields = new TableSchema(schema, ReadFields(ref reader, out var privateFields), hash);
+            tables.Add(new StoredTable(name, id, key, fields, retained, 0) { PrivateFields = privateFields });
         }
         if (!reader.Failed && reader.IsEnd)
         {
@@ -197,15 +197,16 @@ internal static class StoredSnapshotReader
             var name = reader.Text();
             var schema = reader.Text();
             var hash = reader.UInt64();
-            var fields = ReadFields(ref reader);
+            var fields = ReadFields(ref reader, out _);
             var arguments = new TableSchema(schema, fields, hash) { Layout = ReadLayout(ref reader) };
             reducers.Add(new StoredReducer(name, arguments));
         }
         return reducers;
     }
 
-    private static ImmutableArray<FieldSchema> ReadFields(ref PartReader reader)
+    private static ImmutableArray<FieldSchema> ReadFields(ref PartReader reader, out List<string> privateFields)
     {
+        privateFields = [];
         var fields = ImmutableArray.CreateBuilder<FieldSchema>();
         for (int left = reader.UInt16(); left > 0 && !reader.Failed; left--)
         {
@@ -215,6 +216,8 @@ internal static class StoredSnapshotReader
             var fallback = reader.Text();
             int flags = reader.UInt16();
             fields.Add(new FieldSchema(id, name, type, fallback, (flags & 1) != 0, (flags & 2) != 0));
+            if ((flags & 4) != 0)
+                privateFields.Add(name);
         }
         return fields.ToImmutable();
     }

@@ -12,6 +12,9 @@ internal sealed record RankDefinition(
     Func<object, string>? Group
 )
 {
+    /// <summary>Whether players may watch it, unless its table is hidden.</summary>
+    public bool IsPublic { get; init; }
+
     public bool IsGrouped => Group is not null;
 
     public string GroupOf(object row) => Group?.Invoke(row) ?? "";

@@ -67,7 +67,12 @@ public abstract class TableDefinition
     /// <summary>The bound of a row that the game writes.</summary>
     internal int BytesMax { get; private protected set; } = WorldLimits.RowBytesMax;
 
-    internal bool HasPrivateFields { get; private protected set; }
+    internal bool HasPrivateFields => PrivateFieldNames.Length > 0;
+
+    internal string[] PrivateFieldNames { get; private protected set; } = [];
+
+    /// <summary>The fields in which the game allows peers to see values that were stored as private.</summary>
+    internal string[] DeclaredPublicFields { get; private protected set; } = [];
 
     /// <summary>Whether a row can hold a player's id, at any depth.</summary>
     internal bool HasPlayers =>
@@ -77,6 +82,11 @@ public abstract class TableDefinition
             .Any(type => type.Contains(nameof(PeerId), StringComparison.Ordinal));
 
     internal abstract bool HasRule { get; }
+
+    internal abstract bool HasOwner { get; }
+
+    /// <summary>Whether a player's export has its rows whole, even what the game hides.</summary>
+    internal bool IsExported { get; private protected set; }
 
     /// <summary>Whether its visibility rule needs the game's teams.</summary>
     internal abstract bool HasTeamRule { get; }
@@ -292,6 +302,8 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     internal RowRule<TRow>? Rule { get; private set; }
 
     internal override bool HasRule => Rule is not null;
+
+    internal override bool HasOwner => OwnerOf is not null;
 
     internal override bool HasTeamRule => Rule is { IsByTeam: true };
 
@@ -519,12 +531,29 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     }
 
     /// <summary>Keeps some fields on the server.</summary>
+    /// <param name="fields">Their names in the schema.</param>
     /// <param name="clear">Copies a row, with the default values in those fields.</param>
-    public TableDefinition<TRow, TKey> PrivateFields(Func<TRow, TRow> clear)
+    public TableDefinition<TRow, TKey> PrivateFields(string[] fields, Func<TRow, TRow> clear)
     {
         Open();
-        HasPrivateFields = true;
+        PrivateFieldNames = fields;
         ForClients = clear;
+        return this;
+    }
+
+    /// <summary>Confirms that peers may see the values that these fields had while they were private.</summary>
+    public TableDefinition<TRow, TKey> FormerlyPrivateFields(string[] fields)
+    {
+        Open();
+        DeclaredPublicFields = fields;
+        return this;
+    }
+
+    /// <summary>Puts a player's rows into its export whole, even what the game hides.</summary>
+    public TableDefinition<TRow, TKey> Exported()
+    {
+        Open();
+        IsExported = true;
         return this;
     }
 
@@ -647,12 +676,14 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     /// <param name="group">
     /// A pure function of the row, whose values each have their own ranking; null for a single ranking.
     /// </param>
+    /// <param name="isPublic">Whether players may watch it, unless the table is hidden. Reducers always can.</param>
     /// <param name="groupSource">Supplied by the compiler.</param>
     public TableDefinition<TRow, TKey> Ranked(
         string name,
         Func<TRow, double> score,
         bool isAscending,
         Func<TRow, string>? group,
+        bool isPublic,
         [CallerArgumentExpression(nameof(group))] string groupSource = ""
     )
     {
@@ -661,7 +692,8 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         {
             throw new ArgumentException($"Table {Name} is ranked, so it needs the scope Account or Game.");
         }
-        Rankings.Add(new(name, isAscending, row => score((TRow)row), group is null ? null : row => group((TRow)row)));
+        Func<object, string>? groupOf = group is null ? null : row => group((TRow)row);
+        Rankings.Add(new(name, isAscending, row => score((TRow)row), groupOf) { IsPublic = isPublic });
         Selectors += $"rank {name} {isAscending} {groupSource};";
         return this;
     }

@@ -235,6 +235,7 @@ public abstract class SignInTests(ClubServer club)
         var export = await gus.RequestAsync("export");
         Assert.Equal("gus", (string?)export["account"]!["logins"]![0]!["subject"]);
         Assert.Equal("Buy now", (string?)export["rows"]!["profiles"]![0]!["motto"]);
+        Assert.Empty(export["leftOut"]!.AsArray());
 
         await gus.RequestAsync("delete");
         Assert.StartsWith("signed-out", await RefusalAsync(() => gus.LogInAsync()));

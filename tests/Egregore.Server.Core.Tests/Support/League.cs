@@ -29,6 +29,13 @@ internal sealed partial class League : Game
     [Table(Scope = Scope.Account)]
     public partial record Rumour([Key] int Id, [Private, Index] PeerId Author, [Ranked] int Likes);
 
+    [Table(Scope = Scope.Account)]
+    public partial record Purse(
+        [Key, Owner] PeerId Player,
+        [Ranked(Public = false)] int Coins,
+        [Ranked(Public = true)] int Fame
+    );
+
     [Table]
     public partial record Note([Key] int Id, string Text);
 

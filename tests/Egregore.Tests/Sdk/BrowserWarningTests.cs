@@ -12,7 +12,7 @@ public sealed class BrowserWarningTests
 
     [Theory]
     // A | marks the position of the warning.
-    [InlineData("EGGAME201", "[ServerOnly] const int Answer = 42; [Query] int Q() => |Answer;")]
+    [InlineData("EGGAME207", "[ServerOnly] const int Answer = 42; [Query] int Q() => |Answer;")]
     [InlineData("EGGAME201", "[ServerOnly] static class S { public static int[] A = []; } int[] _a = |S.A;")]
     [InlineData("EGGAME201", "[ServerOnly] void S() { } void H() => |S(); " + Predicted + " => H();")]
     [InlineData("EGGAME202", "[Reducer(Internal = true)] void I(ReducerContext c) { } " + Predicted + " => |I(ctx);")]
@@ -32,8 +32,10 @@ public sealed class BrowserWarningTests
     {
         var code = InGame(members);
         var warning = Assert.Single(await AnalyzeAsync(code.Replace("|", "", StringComparison.Ordinal)));
+        // These two would give a secret away.
+        var severity = id is "EGGAME204" or "EGGAME207" ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning;
         Assert.Equal(
-            (id, DiagnosticSeverity.Warning, code.IndexOf('|', StringComparison.Ordinal)),
+            (id, severity, code.IndexOf('|', StringComparison.Ordinal)),
             (warning.Id, warning.Severity, warning.Location.SourceSpan.Start)
         );
     }

@@ -65,12 +65,16 @@ internal static class GameCompilation
         );
 
     /// <summary>Runs the generator and the compiler, and returns the assembly. Both must succeed.</summary>
-    public static byte[] Emit(CSharpCompilation compilation, GeneratorDriver? driver = null)
+    public static byte[] Emit(
+        CSharpCompilation compilation,
+        GeneratorDriver? driver = null,
+        ResourceDescription[]? resources = null
+    )
     {
         (driver ?? Driver()).RunGeneratorsAndUpdateCompilation(compilation, out var built, out var diagnostics);
         Assert.Empty(diagnostics);
         using var library = new MemoryStream();
-        var result = built.Emit(library);
+        var result = built.Emit(library, manifestResources: resources);
         Assert.True(result.Success, string.Join('\n', result.Diagnostics));
         return library.ToArray();
     }

@@ -79,6 +79,29 @@ public sealed class GameErrorTests
         "[Table(Scope = Scope.Game)] public partial record A([Key] int Id, [Private] int Y, "
             + "[Ranked(Per = \"Y\")] int |X);"
     )]
+    [InlineData(
+        "EGGAME074",
+        "has an [Owner]: write [Ranked(Public = true)]",
+        "[Table(Scope = Scope.Account)] public partial record A([Key, Owner] PeerId Id, [Ranked] int |X);"
+    )]
+    [InlineData(
+        "EGGAME074",
+        "has a [Visibility] method",
+        "[Table(Scope = Scope.Game)] public partial record A([Key] int Id, [Ranked] int |X); "
+            + "[Visibility] bool Sees(PeerId viewer, A row) => false;"
+    )]
+    [InlineData(
+        "EGGAME074",
+        "from Y, which is [Private]",
+        "[Table(Scope = Scope.Game)] public partial record A([Key] int Id, [Private] int Y) "
+            + "{ [Ranked] public int |X => Y; }"
+    )]
+    [InlineData(
+        "EGGAME074",
+        "A is private",
+        "[Table(Scope = Scope.Game, Private = true)] public partial record A([Key] int Id, "
+            + "[Ranked(Public = true)] int |X);"
+    )]
     [InlineData("EGGAME012", "[Gone(3)]", "[Table, Gone(3)] public partial record |Coin([Key] int Id);")]
     [InlineData("EGGAME009", "a member Coins", "private int Coins; [Table] public partial record |Coin([Key] int Id);")]
     [InlineData("EGGAME009", "a member Calls", "[Table] public partial record |Call([Key] int Id);")]

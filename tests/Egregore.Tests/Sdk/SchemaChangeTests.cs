@@ -26,7 +26,7 @@ public sealed class SchemaChangeTests : IDisposable
             [Table] public partial record Route([Key] int Number, ImmutableArray<Leg> Legs);
             [Table(Private = true)] public partial record Secret([Key] int Card, string Text);
             [Table] public partial record Hand([Key, Owner] PeerId Player);
-            [Table] public partial record Plan([Key] int Team);
+            [Table] public partial record Plan([Key] int Team, [Private] Spot? SecretGoal = null);
             [Visibility] static bool Sees(PeerId viewer, Plan plan) => false;
             [Table] public partial record Unused([Key] int Nothing);
             [Reducer(Internal = true)] private void Grow(ReducerContext ctx, int crop, int height) { }
@@ -88,6 +88,12 @@ public sealed class SchemaChangeTests : IDisposable
     [InlineData("(Private = true) -> ", "[Table(WasPrivate = true)]")]
     [InlineData("Key, Owner -> Key", "Restore its [Owner] or [Visibility], or write [Table(WasPrivate = true)]")]
     [InlineData("[Visibility] -> ", "Restore its [Owner] or [Visibility], or write [Table(WasPrivate = true)]")]
+    [InlineData("[Private] Spot -> Spot", "field SecretGoal was private, and players would now see it in 1 row")]
+    [InlineData("[Private] Spot? SecretGoal -> [RenamedFrom(\"SecretGoal\")] Spot? Goal", "write [WasPrivate]")]
+    [InlineData(
+        "[Private] Spot -> Spot && ] public partial record Plan -> (WasPrivate = true)] public partial record Plan",
+        "[WasPrivate]"
+    )]
     [InlineData("void Grow -> void Ripen", "private void Grow(ReducerContext ctx, int crop, int height) { }")]
     [InlineData("int crop, int height -> int height, int crop", "Grow has 1 scheduled call, and field crop moved")]
     [InlineData("int height -> float height", "write [Gone(1)] on the reducer")]
@@ -175,6 +181,7 @@ public sealed class SchemaChangeTests : IDisposable
     [InlineData("[Table] public partial record Purse -> [Table(Name = \"Purses\")] public partial record Wallet")]
     [InlineData("Private = true -> WasPrivate = true")]
     [InlineData("] public partial record Hand([Key, Owner -> (WasPrivate = true)] public partial record Hand([Key")]
+    [InlineData("[Private] Spot -> [WasPrivate] Spot")]
     [InlineData("record Unused -> record Other")]
     [InlineData("Wave(ReducerContext ctx, int hand) -> Bow(ReducerContext ctx)")]
     [InlineData("int hand -> string hand")]

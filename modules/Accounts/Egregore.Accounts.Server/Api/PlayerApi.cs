@@ -110,7 +110,7 @@ internal sealed class PlayerApi(
         Change("/remove-login", "Removes a passkey or a provider", (device, request, _) =>
             signIns.RemoveLoginAsync(device, request.Id ?? "")
         );
-        Post("/export", "Everything that the server stores under the player's id", ExportAsync);
+        Post("/export", "The player's data, and the names of what the game keeps from it", ExportAsync);
         Change("/delete", "Deletes the account and its rows", (device, _, _) => DeleteAsync(device)).WithCost(25);
 
         RouteHandlerBuilder Post(string path, string summary, Handler handle) =>
@@ -181,6 +181,7 @@ internal sealed class PlayerApi(
             {
                 account,
                 rows,
+                leftOut = worlds.ExportOmissions,
                 sanction = logins.SanctionOf(account.Player, store.NowMs),
             };
         }
