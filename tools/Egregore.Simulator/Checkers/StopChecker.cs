@@ -6,7 +6,7 @@ namespace Egregore.Simulator.Checkers;
 internal sealed class StopChecker
 {
     private const double PositionErrorMax = 0.5;
-    private const double WalkSecondsMax = 5;
+    private const int WalkSecondsMax = 60;
 
     private readonly Stage _stage;
     private readonly ServerRows _server;
@@ -18,9 +18,8 @@ internal sealed class StopChecker
     {
         _stage = stage;
         _server = server;
-        // A player walks on to where it has clicked.
         if (stage.Features.Has(Features.ClickToMove))
-            stage.World.Advance(WalkSecondsMax);
+            FinishWalks();
         _players =
         [
             .. from device in stage.HonestDevices
@@ -44,6 +43,20 @@ internal sealed class StopChecker
         // A room without players may have ended meanwhile.
         var lost = _sheep.Except(Sheep()).Where(one => _players.Any(player => player.Device.WorldName == one.Item1));
         return lost.Any() ? new(Property.Durability, "a planned stop has lost rows", string.Join(", ", lost)) : null;
+    }
+
+    /// <summary>A player walks on to where it has clicked, which may be across the map.</summary>
+    private void FinishWalks()
+    {
+        for (var seconds = 0; seconds < WalkSecondsMax; seconds++)
+        {
+            var before = Positions();
+            _stage.World.Advance(seconds: 1);
+            if (before.SequenceEqual(Positions()))
+                return;
+        }
+
+        Position?[] Positions() => [.. _stage.HonestDevices.Where(device => device.IsPlaying).Select(PositionOf)];
     }
 
     private Position? PositionOf(HonestDevice device) =>
