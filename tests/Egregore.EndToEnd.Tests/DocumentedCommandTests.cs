@@ -215,6 +215,8 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Servers server
     private static string Substitute(string word) =>
         word switch
         {
+            // A command must write only into the test's own folder.
+            _ when word.StartsWith("/var/", StringComparison.Ordinal) => Path.GetFileName(word),
             "URL" => "https://play.example",
             "PAGES" => $"{Guide.Root()}/samples/CoinRush/wwwroot",
             "PLAYER" => Player,
