@@ -30,6 +30,22 @@ public sealed partial class RestartTests
     public void Many_more_random_runs_leave_the_same_state(string? room, bool takesSnapshots) =>
         CheckRuns((ulong)Soak.Seed, runs: 50, room, takesSnapshots);
 
+    [Fact]
+    public void A_newcomer_does_not_take_the_place_of_a_player_who_has_yet_to_return()
+    {
+        var world = new TestWorld(() => new League(), seed: 1, new() { Server = new() { SessionsMax = 2 } });
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        bob.IsOffline = true;
+        world.Restart();
+        world.Clock.After(5_000, () => bob.IsOffline = false);
+
+        var refusal = Assert.ThrowsAny<Exception>(() => world.Join("Eve"));
+        world.Advance(seconds: 15);
+
+        Assert.Contains("the world is full", refusal.Message, StringComparison.Ordinal);
+        Assert.True(ada.IsConnected && bob.IsConnected);
+    }
+
     [Theory]
     [InlineData(null, true)]
     [InlineData("room", true)]

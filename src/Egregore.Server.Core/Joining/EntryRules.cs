@@ -22,6 +22,8 @@ internal sealed class EntryRules(
     BotSeating? bots
 )
 {
+    private string Full => $"the world is full: {settings.Options.SessionsMax} sessions";
+
     private bool IsMatch => settings.Kind == WorldKind.Match;
 
     /// <summary>
@@ -44,7 +46,9 @@ internal sealed class EntryRules(
             return (RefusalCode.RoomLocked, "This room is locked and does not accept new players.");
         if (roomSeats is not null)
             return SeatRefusal(roomSeats, peer, address, nowMs);
-        return hasSession ? null : SlotRefusal(address, nowMs);
+        if (hasSession)
+            return null;
+        return AreSlotsAwaited(peer) ? (RefusalCode.Overloaded, Full) : SlotRefusal(address, nowMs);
     }
 
     /// <summary>
@@ -131,6 +135,15 @@ internal sealed class EntryRules(
         return refusal;
     }
 
+    /// <summary>Whether the free slots are those of other players who have yet to return after a restart.</summary>
+    private bool AreSlotsAwaited(PeerId peer)
+    {
+        if (transactor.Sessions.Count < settings.Options.SessionsMax || IsSeated(peer))
+            return false;
+        var players = transactor.Sessions.All.Where(one => !one.HasEnded && !room.IsSpectator(one.Peer)).ToList();
+        return players.Count >= settings.Options.SessionsMax && players.Exists(one => sessions.Find(one.Peer) is null);
+    }
+
     /// <summary>
     /// An address without a free slot gives up its session that disconnected longest ago: the new client is present,
     /// and the old one may be gone for good. A rollback world has so few slots that, when it is full, any address does.
@@ -147,7 +160,7 @@ internal sealed class EntryRules(
         if (lost is null)
         {
             return slot == SlotResult.Full
-                ? (RefusalCode.Overloaded, $"the world is full: {settings.Options.SessionsMax} sessions")
+                ? (RefusalCode.Overloaded, Full)
                 : (RefusalCode.Overloaded, "too many sessions from this address");
         }
 
