@@ -94,7 +94,8 @@ public sealed class ServeOptionsTests : IDisposable
         Write("appsettings.json", """{ "Egregore": { "DataFolder": "saves", "Url": "nonsense" } }""");
         Directory.CreateDirectory(Path.Combine(_project, "saves"));
         Directory.CreateDirectory(Path.Combine(_project, "old"));
-        Write("old/world.db", "");
+        Write("saves/notes.txt", "");
+        Write("old/world.db", "a journal");
         var game = Path.Combine(_project, "bin", "CoinRush.dll");
         File.Copy(ServerProcess.Game("CoinRush"), game);
         var start = new ProcessStartInfo("dotnet", [ServerProcess.Cli, game, .. line.Split(' ')])

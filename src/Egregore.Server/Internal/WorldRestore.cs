@@ -33,6 +33,8 @@ internal static class WorldRestore
     public static RestoreReport Run(string from, string data, DateTimeOffset? until = null, bool dropsRooms = false)
     {
         data = Path.TrimEndingDirectorySeparator(data);
+        if (new FileInfo(Path.Combine(from, Journal)) is { Exists: true, Length: 0 })
+            throw new EgregoreEnvironmentException($"{Journal} in {from} is empty; use another backup");
         try
         {
             // An earlier restore was interrupted between its two renamings.

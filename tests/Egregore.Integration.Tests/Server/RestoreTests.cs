@@ -23,6 +23,18 @@ public sealed class RestoreTests : IDisposable
     private string Backup => Path.Combine(_folder.Path, "backup");
 
     [Fact]
+    public void A_backup_whose_journal_has_lost_its_bytes_does_not_start_a_new_game()
+    {
+        Directory.CreateDirectory(Backup);
+        File.WriteAllBytes(Path.Combine(Backup, "world.db"), []);
+
+        var error = Assert.Throws<EgregoreEnvironmentException>(() => WorldRestore.Run(Backup, Data));
+
+        Assert.Contains("is empty", error.Message, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(Data));
+    }
+
+    [Fact]
     public async Task A_ban_outlasts_the_restore_of_an_earlier_backup()
     {
         await using (var first = await StartAsync())
