@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore;
 
 /// <summary>
@@ -115,6 +117,7 @@ public sealed class WasPrivateAttribute : Attribute;
 public sealed class PrecisionAttribute(double step) : Attribute
 {
     /// <summary>The distance between two values that clients can tell apart.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public double Step { get; } = step;
 }
 
@@ -158,6 +161,7 @@ public sealed class MigrationAttribute : Attribute
 public sealed class RenamedFromAttribute(params string[] names) : Attribute
 {
     /// <summary>The earlier names, as they were written in C#.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public IReadOnlyList<string> Names { get; } = names;
 }
 
@@ -169,6 +173,7 @@ public sealed class RenamedFromAttribute(params string[] names) : Attribute
 public sealed class RemovedTableAttribute(params string[] names) : Attribute
 {
     /// <summary>The names of the tables' properties, such as <c>Coins</c>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public IReadOnlyList<string> Names { get; } = names;
 }
 
@@ -283,6 +288,7 @@ public sealed class RadiusAttribute : Attribute;
 public sealed class GoneAttribute(params int[] fields) : Attribute
 {
     /// <summary>The numbers of the removed fields.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public IReadOnlyList<int> Fields { get; } = fields;
 }
 

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore;
 
 /// <summary>
@@ -15,5 +17,6 @@ namespace Egregore;
 public sealed class DataAttribute(string path) : Attribute
 {
     /// <summary>The file, relative to the project.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public string Path { get; } = path;
 }
