@@ -55,15 +55,16 @@ internal sealed class EntryRules(
     /// Whether every free seat is that of a player whose <c>OnLeave</c> has yet to be stored. Until then the game
     /// counts that player, and a crash would bring it back.
     /// </summary>
-    public bool AwaitsLeave(JoinAttempt attempt)
-    {
-        if (attempt.Kind == SeatKind.Spectator || !transactor.Sessions.IsHeldUp || IsSeated(attempt.Peer))
-            return false;
-        var taken = transactor.Sessions.All.Count(other =>
-            !other.Ending && other.Peer != attempt.Peer && !room.IsSpectator(other.Peer)
-        );
-        return taken >= (roomSeats?.Capacity ?? settings.Options.SessionsMax);
-    }
+    public bool AwaitsLeave(JoinAttempt attempt) =>
+        attempt.Kind != SeatKind.Spectator && transactor.Sessions.IsHeldUp && IsFullFor(attempt.Peer);
+
+    /// <summary>The sessions that the game counts as players. After a restart, only the journal knows some.</summary>
+    private IEnumerable<SessionState> Players =>
+        transactor.Sessions.All.Where(one => !one.Ending && !room.IsSpectator(one.Peer));
+
+    private bool IsFullFor(PeerId peer) =>
+        !IsSeated(peer)
+        && Players.Count(other => other.Peer != peer) >= (roomSeats?.Capacity ?? settings.Options.SessionsMax);
 
     private bool IsSeated(PeerId peer) => transactor.Sessions.Find(peer) is not null && !room.IsSpectator(peer);
 
@@ -136,13 +137,8 @@ internal sealed class EntryRules(
     }
 
     /// <summary>Whether the free slots are those of other players who have yet to return after a restart.</summary>
-    private bool AreSlotsAwaited(PeerId peer)
-    {
-        if (transactor.Sessions.Count < settings.Options.SessionsMax || IsSeated(peer))
-            return false;
-        var players = transactor.Sessions.All.Where(one => !one.HasEnded && !room.IsSpectator(one.Peer)).ToList();
-        return players.Count >= settings.Options.SessionsMax && players.Exists(one => sessions.Find(one.Peer) is null);
-    }
+    private bool AreSlotsAwaited(PeerId peer) =>
+        transactor.Sessions.IsFull && IsFullFor(peer) && Players.Any(one => sessions.Find(one.Peer) is null);
 
     /// <summary>
     /// An address without a free slot gives up its session that disconnected longest ago: the new client is present,
