@@ -100,7 +100,7 @@ internal sealed class ClientCode(HashSet<string> rules, HashSet<string> librarie
     private void FollowCall(MethodDefinition caller, MethodReference called, bool isVirtualCall)
     {
         var target = IsOwn(called.DeclaringType) ? called.Resolve() : null;
-        var isRegistered = target is not null && ServerCodeStripper.IsRegistration(caller);
+        var isRegistered = target is not null && Marks.IsRegistration(caller);
         if (isRegistered && stripper.IsStartedByServer(target!))
             return;
         if (target?.IsVirtual ?? isVirtualCall)

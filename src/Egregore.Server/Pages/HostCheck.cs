@@ -45,10 +45,10 @@ internal sealed class HostCheck
 
     /// <summary>A hidden effect fails on a host, as one that uses the network does.</summary>
     private static bool IsOptional(MethodDefinition method) =>
-        ServerCodeStripper.Has<EffectAttribute>(method) || IsInternalReducer(method);
+        Marks.Has<EffectAttribute>(method) || IsInternalReducer(method);
 
     private static bool IsInternalReducer(MethodDefinition method) =>
-        ServerCodeStripper.IsReducer(method, nameof(ReducerAttribute.Internal));
+        Marks.IsReducer(method, nameof(ReducerAttribute.Internal));
 
     /// <summary>The internal reducer that a method is, or whose call it makes.</summary>
     private static MethodDefinition? FindInternalReducer(MethodDefinition method) =>
@@ -77,7 +77,7 @@ internal sealed class HostCheck
                 break;
             // It is always registered, but a host needs it only if the rules call it.
             case MethodReference called when _code.IsOwn(called.DeclaringType):
-                if (!ServerCodeStripper.IsRegistration(caller) && called.Resolve() is { } method)
+                if (!Marks.IsRegistration(caller) && called.Resolve() is { } method)
                     ReportUse(FindInternalReducer(method), _code.CallersOf(caller).Append(caller));
                 break;
         }

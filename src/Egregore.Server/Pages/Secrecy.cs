@@ -60,6 +60,6 @@ internal sealed class Secrecy
         owner.HasCustomAttributes
         && owner.CustomAttributes.Any(attribute =>
             attribute.AttributeType.FullName == typeof(ServerOnlyAttribute).FullName
-            && !(IsHost && ServerCodeStripper.IsSet(attribute, nameof(ServerOnlyAttribute.VisibleToHosts)))
+            && !(IsHost && Marks.IsSet(attribute, nameof(ServerOnlyAttribute.VisibleToHosts)))
         );
 }

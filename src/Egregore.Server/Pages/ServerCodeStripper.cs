@@ -1,6 +1,7 @@
 using Egregore.Modules;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
+using static Egregore.Server.Pages.Marks;
 
 namespace Egregore.Server.Pages;
 
@@ -321,13 +322,6 @@ internal sealed class ServerCodeStripper
             reducer.Name == method.Name && IsReducer(reducer) && !IsReducer(reducer, nameof(ReducerAttribute.Internal))
         );
 
-    /// <summary>Whether it has <c>[Reducer]</c>, with <paramref name="flag"/> set if one is given.</summary>
-    public static bool IsReducer(MethodDefinition method, string? flag = null) =>
-        method.CustomAttributes.Any(attribute =>
-            attribute.AttributeType.FullName == typeof(ReducerAttribute).FullName
-            && (flag is null || IsSet(attribute, flag))
-        );
-
     private bool IsGame(TypeDefinition type) => IsGenerated(type) || OuterBaseOf(type) == typeof(Game).FullName;
 
     /// <summary>Whether it is a system or module that has nothing to register, and so no generated code.</summary>
@@ -341,15 +335,6 @@ internal sealed class ServerCodeStripper
     /// <summary>Whether it is a game or system that the source generator has completed.</summary>
     private static bool IsGenerated(TypeDefinition type) =>
         type.NestedTypes.Any(nested => nested.Name == "Calls") && type.Methods.Any(method => method.Name == "Register");
-
-    public static bool IsRegistration(MethodDefinition method) =>
-        method.Name.StartsWith("<Register>", StringComparison.Ordinal) || method.Name == "Register";
-
-    public static bool IsSet(CustomAttribute attribute, string flag) =>
-        attribute.Properties.Any(one => one.Name == flag && one.Argument.Value is true);
-
-    public static bool Has<TAttribute>(ICustomAttributeProvider owner) =>
-        owner.CustomAttributes.Any(attribute => attribute.AttributeType.FullName == typeof(TAttribute).FullName);
 
     private bool IsOwn(TypeReference type) =>
         type is not (ArrayType or GenericParameter)
