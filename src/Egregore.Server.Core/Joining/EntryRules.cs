@@ -138,7 +138,9 @@ internal sealed class EntryRules(
 
     /// <summary>Whether the free slots are those of other players who have yet to return after a restart.</summary>
     private bool AreSlotsAwaited(PeerId peer) =>
-        transactor.Sessions.IsFull && IsFullFor(peer) && Players.Any(one => sessions.Find(one.Peer) is null);
+        transactor.Sessions.Count >= settings.Options.SessionsMax
+        && IsFullFor(peer)
+        && Players.Any(one => sessions.Find(one.Peer) is null);
 
     /// <summary>
     /// An address without a free slot gives up its session that disconnected longest ago: the new client is present,
