@@ -347,8 +347,13 @@ public sealed class ClientCache
     {
         _awaitsReset = true;
         Transaction = 0;
-        // Another server may number its transactions differently. The first delta has the rows of confirmed calls.
-        _pending.FindAll(action => action.Transaction != 0).ForEach(action => action.Transaction = 1);
+        foreach (var confirmed in _pending.Where(action => action.Transaction != 0))
+        {
+            // Another server may number its transactions differently. The first delta has the rows of this call.
+            confirmed.Transaction = 1;
+            // The welcome has what it did to its seat, so no correction must be followed by it again.
+            confirmed.Request = confirmed.Request with { Checksum = 0 };
+        }
         if (!sameSession)
         {
             ForgetPending();

@@ -117,6 +117,24 @@ public sealed partial class CorrectionTests
     }
 
     [Fact]
+    public void A_call_that_an_earlier_connection_has_confirmed_is_not_predicted_again()
+    {
+        Rest();
+        _ada.Client.Drops = message => Received.Of(message).Kind == Kind.Delta;
+        _ada.BeginCall(Pond.Calls.Gulp());
+        _world.Advance(seconds: 0.5);
+        _ada.IsOffline = true;
+        _world.Advance(seconds: 0.1);
+        _ada.IsOffline = false;
+        _world.Advance(seconds: 1);
+
+        Feed(_ada.Id);
+
+        Assert.Equal(1, _ada.ClientCore.Cache.PendingCount);
+        Assert.Equal(2, MassOf(_ada.Id));
+    }
+
+    [Fact]
     public void Hostile_bytes_are_read_within_bounds()
     {
         var (seat, random) = (Seat, new Random(1));
@@ -209,6 +227,9 @@ public sealed partial class CorrectionTests
             Gifts.Put(new Gift(seat));
             Grow(seat);
         }
+
+        [Reducer(Predicted = true)]
+        private void Gulp(ReducerContext ctx) => Grow(ctx.Sender);
 
         private void Grow(PeerId seat)
         {
