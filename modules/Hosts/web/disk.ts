@@ -30,19 +30,20 @@ export function openFolder(name: string, prefix: string, onProblem: OnProblem): 
 export class Disk {
   /** As they were when it was opened. */
   readonly files: Files;
-  readonly #database: IDBPDatabase | null;
+  #database: IDBPDatabase | null;
   readonly #onProblem: OnProblem;
   readonly #unlock: () => void;
   /** A failed commit stays here and joins the next one, so the stored journal never has a gap. */
   readonly #unwritten = new Map<string, Uint8Array | null>();
-  readonly #storedKeys: Set<string>;
+  /** To store them again if the browser deletes the database. */
+  readonly #stored: Files;
   #waiting: Commit[] = [];
   #written = Promise.resolve();
   #hasFailed = false;
 
   constructor(database: IDBPDatabase | null, files: Files, onProblem: OnProblem, unlock: () => void) {
     [this.#database, this.files, this.#onProblem, this.#unlock] = [database, files, onProblem, unlock];
-    this.#storedKeys = new Set(files.keys());
+    this.#stored = new Map(files);
   }
 
   /** Resolves, in order, when the commit is stored or its failure was reported. Number 0 replaces all files. */
@@ -61,25 +62,42 @@ export class Disk {
   async #flush(): Promise<void> {
     for (const commit of this.#waiting.splice(0)) this.#merge(commit);
     try {
-      await transact(this.#database!, this.#unwritten);
+      await this.#transact().catch(() => this.#reopen().then(() => this.#transact()));
     } catch (error) {
       if (!this.#hasFailed) this.#onProblem(problemOf(error));
       this.#hasFailed = true;
       return;
     }
-    for (const [key, bytes] of this.#unwritten) this.#storedKeys[bytes ? 'add' : 'delete'](key);
+    for (const [key, bytes] of this.#unwritten) {
+      if (bytes) this.#stored.set(key, bytes);
+      else this.#stored.delete(key);
+    }
     this.#unwritten.clear();
     if (this.#hasFailed) this.#onProblem(null);
     this.#hasFailed = false;
   }
 
+  #transact(): Promise<void> {
+    return transact(this.#database!, this.#unwritten);
+  }
+
+  /** iOS closes connections in the background, and so does any browser that clears a site's data. */
+  async #reopen(): Promise<void> {
+    this.#database!.close();
+    this.#database = await connect(this.#database!.name);
+    if (await this.#database.count(TABLE)) return;
+    for (const [key, bytes] of this.#stored) {
+      if (!this.#unwritten.has(key)) this.#unwritten.set(key, bytes);
+    }
+  }
+
   #merge({ number, writes }: Commit): void {
     if (number === 0) {
       this.#unwritten.clear();
-      for (const key of this.#storedKeys) this.#unwritten.set(key, null);
+      for (const key of this.#stored.keys()) this.#unwritten.set(key, null);
     }
     for (const [key, bytes] of writes) {
-      if (bytes || this.#storedKeys.has(key)) this.#unwritten.set(key, bytes);
+      if (bytes || this.#stored.has(key)) this.#unwritten.set(key, bytes);
       else this.#unwritten.delete(key);
     }
   }
@@ -90,9 +108,7 @@ const databaseOf = (name: string) => `egregore.hosts/${page.game.name}/${name}`;
 
 async function open(name: string, prefix: string, onProblem: OnProblem, unlock: () => void): Promise<Disk> {
   try {
-    const opening = openDB(databaseOf(name), 1, { upgrade: (database) => void database.createObjectStore(TABLE) });
-    const database = await Promise.race([opening, sleep(SILENT_MS)]);
-    if (!database) throw new Error('it does not answer');
+    const database = await connect(databaseOf(name));
     const { store, done } = database.transaction(TABLE);
     const range = IDBKeyRange.bound(prefix, `${prefix}\uffff`);
     const [keys, values] = await Promise.all([store.getAllKeys(range), store.getAll(range), done]);
@@ -101,6 +117,13 @@ async function open(name: string, prefix: string, onProblem: OnProblem, unlock: 
     onProblem(problemOf(error));
     return new Disk(null, new Map(), onProblem, unlock);
   }
+}
+
+async function connect(name: string): Promise<IDBPDatabase> {
+  const opening = openDB(name, 1, { upgrade: (database) => void database.createObjectStore(TABLE) });
+  const database = await Promise.race([opening, sleep(SILENT_MS)]);
+  if (!database) throw new Error('it does not answer');
+  return database;
 }
 
 async function transact(database: IDBPDatabase, writes: Map<string, Uint8Array | null>): Promise<void> {

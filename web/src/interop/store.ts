@@ -81,8 +81,10 @@ export async function writeValue(key: string, value: unknown, method: 'put' | 'a
 async function run<T>(
   mode: IDBTransactionMode,
   request: (table: IDBObjectStore) => IDBRequest<T>,
+  isRetry = false,
 ): Promise<{ value: T } | null> {
-  const opened = await storeOpen();
+  const opening = storeOpen();
+  const opened = await opening;
   if (!opened) return null;
   try {
     return await new Promise((resolve, reject) => {
@@ -92,6 +94,12 @@ async function run<T>(
       transaction.onabort = transaction.onerror = () => reject(transaction.error ?? running.error);
     });
   } catch (error) {
+    // iOS closes connections in the background, and does not always say so.
+    if (!isRetry) {
+      opened.close();
+      if (database === opening) database = null;
+      return run(mode, request, true);
+    }
     const isFull = (error as Error).name === 'QuotaExceededError';
     warn(
       isFull
@@ -102,7 +110,7 @@ async function run<T>(
   }
 }
 
-/** Opens the database, once. Null if the browser refuses. */
+/** Opens the database, unless it is open. Null if the browser refuses. */
 export function storeOpen(): Promise<IDBDatabase | null> {
   return (database ??= open());
 }
