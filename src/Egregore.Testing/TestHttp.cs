@@ -41,7 +41,10 @@ public sealed class TestHttp
     internal Task<byte[]?> Start(Func<Task<byte[]?>> attempt)
     {
         var unanswered = _unanswered = new TaskCompletionSource();
-        var task = Task.Run(attempt);
+        // Tests that run in parallel can keep all threads of the pool busy for longer than the timeout.
+        var task = Task
+            .Factory.StartNew(attempt, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+            .Unwrap();
         Task.WaitAny([task, unanswered.Task], EffectTimeout);
         return task;
     }
