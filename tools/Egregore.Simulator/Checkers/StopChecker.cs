@@ -6,7 +6,7 @@ namespace Egregore.Simulator.Checkers;
 internal sealed class StopChecker
 {
     private const double PositionErrorMax = 0.5;
-    private const int WalkSecondsMax = 60;
+    private const int WaitSecondsMax = 60;
 
     private readonly Stage _stage;
     private readonly ServerRows _server;
@@ -18,6 +18,7 @@ internal sealed class StopChecker
     {
         _stage = stage;
         _server = server;
+        FinishCalls();
         if (stage.Features.Has(Features.ClickToMove))
             FinishWalks();
         _players =
@@ -45,10 +46,20 @@ internal sealed class StopChecker
         return lost.Any() ? new(Property.Durability, "a planned stop has lost rows", string.Join(", ", lost)) : null;
     }
 
+    /// <summary>A player who has waited for a seat until now still has calls to make, which may move anybody.</summary>
+    private void FinishCalls()
+    {
+        for (var seconds = 0; seconds < WaitSecondsMax && _stage.HonestDevices.Any(HasCalls); seconds++)
+            _stage.World.Advance(seconds: 1);
+
+        static bool HasCalls(HonestDevice device) =>
+            device.IsPlaying && device.Player!.ClientCore.Cache.PendingCount > 0;
+    }
+
     /// <summary>A player walks on to where it has clicked, which may be across the map.</summary>
     private void FinishWalks()
     {
-        for (var seconds = 0; seconds < WalkSecondsMax; seconds++)
+        for (var seconds = 0; seconds < WaitSecondsMax; seconds++)
         {
             var before = Positions();
             _stage.World.Advance(seconds: 1);
