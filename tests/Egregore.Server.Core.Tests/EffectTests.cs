@@ -48,6 +48,22 @@ public sealed partial class EffectTests
     }
 
     [Fact]
+    public void An_effect_does_not_wait_for_the_thread_pool_that_other_tests_use()
+    {
+        bool? isOnPool = null;
+        _world.Http.Respond = _ =>
+        {
+            isOnPool = Thread.CurrentThread.IsThreadPoolThread;
+            return new TestResponse(200);
+        };
+
+        _world.Call(Shop.Calls.Announce("a"));
+        _world.Advance(seconds: 1);
+
+        Assert.False(isOnPool);
+    }
+
+    [Fact]
     public void Retries_keep_the_key_and_back_off_also_over_a_restart()
     {
         List<long> times = [];
