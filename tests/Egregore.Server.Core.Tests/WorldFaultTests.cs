@@ -209,6 +209,31 @@ public sealed class WorldFaultTests
         Assert.Equal([new(1, 1)], _world.Rows<Brittle.Mark>());
     }
 
+    [Theory]
+    [InlineData(0.1, 1, 1)]
+    [InlineData(10, 0, 2)]
+    public void A_snapshot_waits_until_a_group_in_doubt_is_replaced(double seconds, int marks, int snapshots)
+    {
+        var ada = _world.Join("Ada");
+        _world.Disk = (_, write) =>
+        {
+            _world.Disk = (_, next) => next();
+            write();
+            throw new JournalStoreException("the confirmation was lost") { MayBeStored = true };
+        };
+        Assert.Throws<InvalidOperationException>(() => ada.Call(Brittle.Calls.Count(1)));
+        // The game's loop uses up the numbers of that group's transactions, without a record.
+        _world.Advance(seconds: 1);
+
+        _world.World(null).Transactor.Journal.RequestSnapshot();
+        _world.Advance(seconds);
+        _world.StopServer(kill: true);
+        _world.StartServer();
+
+        Assert.Equal(marks, _world.Rows<Brittle.Mark>().Count);
+        Assert.Equal(snapshots, _world.Journal("").Snapshots().Count);
+    }
+
     [Fact]
     public void The_next_instance_waits_for_the_last_write_of_the_one_that_has_faulted()
     {

@@ -39,6 +39,9 @@ public sealed class JournalQueue
     private bool _isSnapshotRequested;
     private SnapshotJob? _snapshot;
 
+    // Whether the journal may hold an undone group under the next number. It would not fit behind a newer snapshot.
+    private bool _isInDoubt;
+
     internal JournalQueue(Transactor transactor, JournalPosition at, RetainedTables retained)
     {
         (_transactor, _db, _head) = (transactor, transactor.Db, [.. at.Head]);
@@ -96,6 +99,7 @@ public sealed class JournalQueue
         group.Head.CopyTo(_head);
         Invariant.Check(group.Number == NextGroup);
         NextGroup = group.Number + 1;
+        _isInDoubt = false;
         Publish(group.LastTransaction, group.Changes, group.Events);
         foreach (var pending in group.Answers)
         {
@@ -123,6 +127,7 @@ public sealed class JournalQueue
         Invariant.Check(!_db.IsInTransaction && group.Number == NextGroup);
         _transactor.Shared?.Undo();
         Recycle(group);
+        _isInDoubt |= mayBeStored;
         Database.Undo(_open.Changes);
         Database.Undo(group.Changes);
         Undone += (long)(_transactor.Transaction - DurableTransaction);
@@ -155,7 +160,7 @@ public sealed class JournalQueue
     {
         if (_isSnapshotRequested)
             StoreSteps();
-        if (_isSnapshotRequested && NewestGroup is null)
+        if (_isSnapshotRequested && NewestGroup is null && !_isInDoubt)
             BeginSnapshot(NextGroup, _head);
         if (_snapshot is not { } job || (_writing is not null && job.Number > NextGroup))
             return null;
