@@ -1,3 +1,4 @@
+using Egregore.Client.Core;
 using Egregore.Simulator.Devices;
 
 namespace Egregore.Simulator.Checkers;
@@ -24,7 +25,7 @@ internal sealed class StopChecker
         _players =
         [
             .. from device in stage.HonestDevices
-            where device.IsPlaying
+            where device.IsPlaying && !IsAwaitedElsewhere(device)
             select (device, device.Player!.ClientCore.Session, PositionOf(device)),
         ];
         _sheep = Sheep();
@@ -45,6 +46,15 @@ internal sealed class StopChecker
         var lost = _sheep.Except(Sheep()).Where(one => _players.Any(player => player.Device.WorldName == one.Item1));
         return lost.Any() ? new(Property.Durability, "a planned stop has lost rows", string.Join(", ", lost)) : null;
     }
+
+    /// <summary>Whether another device of its player still tries to join its room, and so will replace it.</summary>
+    private bool IsAwaitedElsewhere(HonestDevice device) =>
+        _stage.HonestDevices.Any(other =>
+            other.Id == device.Id
+            && other.Room == device.Room
+            && other.Player is { IsConnected: false, Client.HasEnded: false } player
+            && player.ClientCore.ConnectionState != ConnectionState.Refused
+        );
 
     /// <summary>A player who has waited for a seat until now still has calls to make, which may move anybody.</summary>
     private void FinishCalls()
