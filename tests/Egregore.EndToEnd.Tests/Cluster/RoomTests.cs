@@ -67,7 +67,8 @@ public sealed class RoomTests(Postgres postgres) : IClassFixture<Postgres>
     public async Task A_lookup_starts_a_room_once_and_not_after_its_node_has_stopped()
     {
         var game = typeof(Parlour).Assembly.Location;
-        using var first = await Node.StartAsync(postgres.Database, game);
+        // Its rooms must not fall asleep, however long the second node takes to start.
+        using var first = await Node.StartAsync(postgres.Database, game, "--set", "RoomSleepSeconds=3600");
         Assert.Equal(20, await CountAnswersAsync(first, 20, i => $"old-{i}"));
         using var second = await Node.StartAsync(postgres.Database, game, "--set", "RequestUnitsPerSecond=100");
         first.Stop();
