@@ -17,6 +17,8 @@ internal sealed class Backup(TestWorld world)
     private readonly StoredRoom[] _rooms = [.. world.RoomRecords.Values];
     private readonly SharedReply _shared = world.SharedStore.Exchange(new SharedRequest([Everything]));
 
+    public IEnumerable<string> Worlds => _journals.Keys;
+
     /// <summary>The server must be down, and the disk in order.</summary>
     public void Restore()
     {

@@ -113,6 +113,7 @@ internal sealed class Stage
         Log.Count("restores");
         Ledger.ForgetAllBut(calls);
         EndedRooms.All.RemoveRange(endedRooms, EndedRooms.All.Count - endedRooms);
+        EndedRooms.Unrestored.UnionWith(World.Stored.Except(data.Worlds));
         Machine.Restore(data);
     }
 

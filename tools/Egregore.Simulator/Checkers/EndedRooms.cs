@@ -21,6 +21,9 @@ internal sealed class EndedRooms
     /// <summary>A name may be used again, so each has a number, as in <c>den#2</c>.</summary>
     public List<(string Name, Database Rows)> All { get; } = [];
 
+    /// <summary>The rooms that a restore has removed, because they were newer than its backup.</summary>
+    public HashSet<string> Unrestored { get; } = [];
+
     private static Failure? Check(string name, Database rows, bool hasHook) =>
         Rooms.StateOf(rows) is { IsKept: true } && RoomEnds.ReasonOf(rows) == RoomEndReason.Expired
             ? new(Property.Durability, "a kept room has expired", name)

@@ -73,7 +73,8 @@ internal sealed class ServerRows(TestWorld test, EndedRooms? ended = null)
         );
 
     /// <summary>Whether a room of that name is gone, or was.</summary>
-    public bool HasEnded(string room) => !test.HasRoom(room) || ended!.All.Exists(one => NameOf(one.Name) == room);
+    public bool HasEnded(string room) =>
+        !test.HasRoom(room) || ended!.Unrestored.Contains(room) || ended.All.Exists(one => NameOf(one.Name) == room);
 
     public Failure? FindClosedWorld() =>
         test
