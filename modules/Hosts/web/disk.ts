@@ -85,9 +85,10 @@ export class Disk {
   async #reopen(): Promise<void> {
     this.#database!.close();
     this.#database = await connect(this.#database!.name);
-    if (await this.#database.count(TABLE)) return;
+    // The database may be a new one, to which another Disk has written already.
+    const present = new Set(await this.#database.getAllKeys(TABLE));
     for (const [key, bytes] of this.#stored) {
-      if (!this.#unwritten.has(key)) this.#unwritten.set(key, bytes);
+      if (!present.has(key) && !this.#unwritten.has(key)) this.#unwritten.set(key, bytes);
     }
   }
 

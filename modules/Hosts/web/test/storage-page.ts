@@ -1,6 +1,6 @@
 import { deleteDB } from 'idb';
 import { readValue, storeOnDegraded, writeValue } from '@web/src/interop/store';
-import { openDisk } from '../disk';
+import { openDisk, openFolder } from '../disk';
 import { page } from '../page';
 
 const connections: IDBDatabase[] = [];
@@ -37,6 +37,8 @@ const storage = {
     await commit(1, ['first', Uint8Array.of(1)], ['second', Uint8Array.of(2)]);
     const [name] = closeConnections();
     if (isDeleted) await deleteDB(name!);
+    const saves = await openFolder('device', 'saves/', (problem) => problems.push(problem));
+    await saves.write({ number: 1, timeMs: 0, writes: [['saves/0', Uint8Array.of(4)]] });
     await commit(2, ['second', null], ['third', Uint8Array.of(3)]);
     await disk.close();
     const { files } = await openDisk('device');

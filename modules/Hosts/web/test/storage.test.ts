@@ -52,6 +52,7 @@ it.each([
   expect(await page.evaluate((deletes) => window.storage.files(deletes), isDeleted)).toEqual({
     files: [
       ['first', 1],
+      ['saves/0', 4],
       ['third', 3],
     ],
     problems: [],
