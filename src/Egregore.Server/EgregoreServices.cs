@@ -157,6 +157,7 @@ public static class EgregoreServices
         services.AddHostedService(s => s.GetRequiredService<GameRooms>());
         services.TryAddSingleton<WorldWatchdog>();
         services.AddHostedService(s => s.GetRequiredService<WorldWatchdog>());
+        services.TryAddSingleton<EndedCalls>(s => new SqlEndedCalls(() => s.OpenDatabase(SqlEndedCalls.Format.Name)));
         services.TryAddSingleton(s => new HostedWorlds(
             s.GetRequiredService<MainWorld>(),
             s.GetRequiredService<GameRooms>(),

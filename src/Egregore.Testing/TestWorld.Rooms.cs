@@ -16,6 +16,8 @@ public partial class TestWorld
     /// <summary>The records of the rooms and zones on the virtual disk.</summary>
     internal Dictionary<string, StoredRoom> RoomRecords { get; } = new(StringComparer.Ordinal);
 
+    internal VirtualEndedCalls EndedCalls { get; } = new();
+
     /// <summary>Gets each room that the server deletes, with its journal.</summary>
     internal Action<string, MemoryJournalStore>? RoomDeleted { get; set; }
 

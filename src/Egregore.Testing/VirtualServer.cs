@@ -137,6 +137,8 @@ internal sealed partial class VirtualServer : IZoneTransport, IRoomHost
 
     bool IRoomHost.IsDraining => false;
 
+    EndedCalls IRoomHost.EndedCalls => _test.EndedCalls;
+
     /// <summary>Opens a world unless it is open. While it restarts, this is its newest instance.</summary>
     /// <param name="name">The name of a room or a zone; empty for the main world.</param>
     /// <exception cref="ArgumentException">The game has no rooms.</exception>

@@ -15,6 +15,7 @@ internal sealed class Backup(TestWorld world)
         name => new JournalCopy(world.Journal(name))
     );
     private readonly StoredRoom[] _rooms = [.. world.RoomRecords.Values];
+    private readonly Dictionary<(string, string), CallReceipt> _endedCalls = new(world.EndedCalls.Receipts);
     private readonly SharedReply _shared = world.SharedStore.Exchange(new SharedRequest([Everything]));
 
     public IEnumerable<string> Worlds => _journals.Keys;
@@ -32,6 +33,7 @@ internal sealed class Backup(TestWorld world)
             journal.WriteTo(world.Journal(name));
         foreach (var room in _rooms)
             world.RoomRecords[room.Name] = room;
+        world.EndedCalls.Receipts = new(_endedCalls);
         world.SharedStore.Rewrite(new LogRecord(0, _shared.Position, []), [Everything], _shared.Entries[0]);
     }
 }

@@ -41,7 +41,15 @@ internal sealed class Operator(TestWorld world, Ledger ledger, RunLog log)
         Send();
         world.Clock.After(repeatMs, Send);
 
-        void Send() => world.Server?.TryOpen(room)?.Requests.Call(call, OnAnswer);
+        void Send()
+        {
+            if (world.Server?.TryOpen(room) is not { } running)
+                return;
+            if (world.EndedCalls.RecallAsync(room, call).GetAwaiter().GetResult() is { } first)
+                OnAnswer(first);
+            else
+                running.Requests.Call(call, OnAnswer);
+        }
 
         // After any other answer, the call may have run.
         void OnAnswer(CallOutcome outcome)

@@ -8,12 +8,13 @@ namespace Egregore;
 
 /// <summary>
 /// Runs a call with an idempotency key once. Its receipt is stored in the same transaction, and a repeated call gets
-/// the first one's return value.
+/// the first one's return value. The server keeps the receipts of a room that it deletes.
 /// </summary>
 internal static class KeyedCalls
 {
     private const string ReducerName = "$call";
     private const string KeyIndex = "key";
+    private const string Reused = "This idempotency key was used for another call. Use a new key for each call.";
 
     // More than one, so that the table shrinks after its limit was lowered.
     private const int EvictedMax = 16;
@@ -41,21 +42,42 @@ internal static class KeyedCalls
             }.ToArray()
         );
 
-    /// <summary>The reducer that a call runs, even if it is wrapped.</summary>
-    public static string ReducerOf(ReducerCall call) =>
+    /// <summary>Null if a call has no key.</summary>
+    public static KeyedCall? Unwrap(ReducerCall call) =>
         call.Reducer == ReducerName && KeyedCall.TryRead(call.Arguments.Span, out var keyed) == VerifyError.None
-            ? keyed!.Reducer
-            : call.Reducer;
+            ? keyed
+            : null;
+
+    /// <summary>The reducer that a call runs, even if it is wrapped.</summary>
+    public static string ReducerOf(ReducerCall call) => Unwrap(call)?.Reducer ?? call.Reducer;
+
+    public static Table<CallReceipt, long> ReceiptsIn(Database world) => world.Table<CallReceipt, long>();
+
+    /// <summary>The answer to a call whose key a world has seen, without a transaction; null for any other.</summary>
+    public static CallOutcome? Recall(Database world, ReducerCall call) =>
+        Unwrap(call) is { } keyed && Find(ReceiptsIn(world), keyed) is { } first ? Repeat(keyed, first) : null;
+
+    /// <summary>The answer to a call whose key has a receipt.</summary>
+    public static CallOutcome Repeat(KeyedCall call, CallReceipt first) =>
+        first.Digest == DigestOf(call)
+            ? new CallOutcome(RefusalCode.None, "", 0) { Value = first.Value }
+            : new CallOutcome(RefusalCode.Rejected, Reused, 0);
+
+    private static CallReceipt? Find(Table<CallReceipt, long> receipts, KeyedCall call) =>
+        receipts.Where(KeyIndex, call.Key).FirstOrDefault();
+
+    private static ulong DigestOf(KeyedCall call)
+    {
+        byte[] request = [.. Encoding.UTF8.GetBytes(call.Reducer), 0, .. call.Arguments.Span];
+        return BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(request));
+    }
 
     private static byte[]? Run(ReducerContext ctx, Table<CallReceipt, long> receipts, KeyedCall call)
     {
-        byte[] request = [.. Encoding.UTF8.GetBytes(call.Reducer), 0, .. call.Arguments.Span];
-        var digest = BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(request));
-        if (receipts.Where(KeyIndex, call.Key).FirstOrDefault() is { } known)
+        if (Find(receipts, call) is { } first)
         {
-            return known.Digest == digest
-                ? known.Value.ToArray()
-                : throw ctx.Reject("This idempotency key was used for another call. Use a new key for each call.");
+            var answer = Repeat(call, first);
+            return answer.Code == RefusalCode.None ? answer.Value.ToArray() : throw ctx.Reject(answer.Text);
         }
 
         var value = ctx.Run(new ReducerCall(call.Reducer, call.Arguments));
@@ -67,7 +89,7 @@ internal static class KeyedCalls
             {
                 Number = number,
                 Key = call.Key,
-                Digest = digest,
+                Digest = DigestOf(call),
                 Value = value,
             }
         );

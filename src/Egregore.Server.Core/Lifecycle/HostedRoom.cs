@@ -311,6 +311,8 @@ internal sealed partial class HostedRoom(
     {
         try
         {
+            if (!IsVoid(world) && KeyedCalls.ReceiptsIn(world.Transactor.Db) is { Count: > 0 } receipts)
+                host.EndedCalls.Keep(name, [.. receipts.Rows]);
             store.Delete(name, journal);
             if (!IsVoid(world))
                 LogEnded(host.LogOf(name), RoomEnds.ReasonOf(world.Transactor.Db));

@@ -12,6 +12,8 @@ internal interface IRoomHost
     /// <summary>Whether it starts no more rooms.</summary>
     bool IsDraining { get; }
 
+    EndedCalls EndedCalls { get; }
+
     /// <summary>Recovers a world from its journal, with a new instance of the game. It does not start it.</summary>
     /// <param name="name">The room or the zone.</param>
     /// <param name="journal">Its journal.</param>

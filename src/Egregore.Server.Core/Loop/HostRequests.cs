@@ -100,7 +100,7 @@ internal sealed class HostRequests(
     private CallOutcome Call(ReducerCall call, long nowMs)
     {
         if (room.ClosedBecause is { } reason && !IsForFailedEffects(call) && !RoomEnds.IsByOperator(call))
-            return new CallOutcome(RefusalCode.RoomClosed, reason, 0);
+            return KeyedCalls.Recall(transactor.Db, call) ?? new CallOutcome(RefusalCode.RoomClosed, reason, 0);
         var creation = room.Create(default, creator: default, nowMs);
         return creation.Code != RefusalCode.None ? creation : transactor.Run(call, sender: default, nowMs);
     }

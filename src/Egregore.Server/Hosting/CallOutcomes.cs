@@ -1,6 +1,6 @@
 using Egregore.Protocol;
 using Egregore.Server.Core;
-using Egregore.Server.Nodes;
+using Egregore.Server.Core.Lifecycle;
 
 namespace Egregore.Server.Hosting;
 
@@ -9,8 +9,13 @@ internal static class CallOutcomes
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
 
-    public static Task<CallOutcome> RunAsync(WorldAuthority world, ReducerCall call) =>
-        AwaitAsync(done => world.Requests.Call(call, done));
+    /// <summary>Runs a call, unless it has run in an earlier room of that name.</summary>
+    public static async Task<CallOutcome> RunAsync(
+        WorldAuthority world,
+        string name,
+        ReducerCall call,
+        EndedCalls ended
+    ) => await ended.RecallAsync(name, call) ?? await AwaitAsync(done => world.Requests.Call(call, done));
 
     /// <exception cref="TimeoutException">The world is stuck.</exception>
     public static Task<CallOutcome> AwaitAsync(Action<Action<CallOutcome>> start)
@@ -19,10 +24,6 @@ internal static class CallOutcomes
         start(done.SetResult);
         return done.Task.WaitAsync(CallTimeout);
     }
-
-    /// <summary>The other end of <see cref="INodes.CallAsync"/>.</summary>
-    public static async Task<byte[]> AnswerAsync(WorldAuthority world, ReducerCall call) =>
-        Encode(await RunAsync(world, call));
 
     public static byte[] Encode(CallOutcome outcome) =>
         new CallResult

@@ -1,4 +1,5 @@
 using Egregore.Server.Operations;
+using Egregore.Server.Rooms;
 using Egregore.Server.Sqlite;
 using Egregore.World.Journal;
 
@@ -23,7 +24,7 @@ internal static class DataFormats
         SqliteSharedStore.CheckFolder(SqliteSharedStore.FolderIn(options.DataFolder));
         var shared = Path.Combine(SqliteSharedStore.FolderName, SqliteSharedStore.FileName);
         CheckVersion(shared, SqliteSharedStore.Steps, file => file.Version);
-        foreach (var format in modules.Append(ConsoleDatabase.Format))
+        foreach (var format in modules.Append(ConsoleDatabase.Format).Append(SqlEndedCalls.Format))
             CheckVersion($"{format.Name}.db", format.Steps, file => file.Scalar(format.SelectVersion));
 
         void CheckVersion(string name, SqlSteps steps, Func<Sqlite.Database, long> versionOf) =>

@@ -47,6 +47,7 @@ public static class WorldBackup
         {
             Clear(part);
             UnfinishedCopy.Begin(part);
+            var asOf = until ?? TimeProvider.System.GetUtcNow();
             List<string> rooms = [];
             List<(string Journal, string Problem)> damaged = [];
             // Players and regions move between zones, so copies from different moments could lose or duplicate them.
@@ -98,6 +99,7 @@ public static class WorldBackup
                 );
             }
 
+            SqlEndedCalls.Rewind(part, asOf.ToUnixTimeMilliseconds());
             damaged.AddRange(MarkProblems.Pass(from, part, lostPosition));
             Flush(part);
             UnfinishedCopy.End(part);

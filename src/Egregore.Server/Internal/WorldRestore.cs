@@ -103,7 +103,9 @@ internal static class WorldRestore
     }
 
     private static bool IsOfGame(string name) =>
-        name.StartsWith(Journal, StringComparison.Ordinal) || GameFolders.Contains(name);
+        name.StartsWith(Journal, StringComparison.Ordinal)
+        || name.StartsWith(SqlEndedCalls.FileName, StringComparison.Ordinal)
+        || GameFolders.Contains(name);
 
     private static void RequireStopped(string data)
     {

@@ -125,12 +125,12 @@ public sealed partial class HostedWorlds
     /// <summary>Runs a reducer in a world that runs here, and keeps it awake.</summary>
     /// <returns>As <see cref="INodes.CallAsync"/>.</returns>
     /// <exception cref="InvalidOperationException">It does not run here.</exception>
-    public Task<byte[]> CallAsync(string world, ReducerCall call) =>
-        CallOutcomes.AnswerAsync(
-            (world == Main ? _main.World : _rooms.Visit(world))
-                ?? throw new InvalidOperationException($"world {world} does not run here"),
-            call
-        );
+    public async Task<byte[]> CallAsync(string world, ReducerCall call)
+    {
+        var running = (world == Main ? _main.World : _rooms.Visit(world))
+            ?? throw new InvalidOperationException($"world {world} does not run here");
+        return CallOutcomes.Encode(await CallOutcomes.RunAsync(running, world, call, _waker.EndedCalls));
+    }
 
     /// <summary>The number of players in each world that has any.</summary>
     public IReadOnlyList<(string World, PeerId[] Players)> Players() =>

@@ -13,6 +13,7 @@ internal sealed class WorldCalls(
     GameRooms rooms,
     HostedWorlds here,
     NodeDrain drain,
+    EndedCalls ended,
     Succession? succession = null,
     SharedRooms? shared = null,
     INodes? nodes = null,
@@ -32,25 +33,16 @@ internal sealed class WorldCalls(
     public async Task<CallOutcome> CallAsync(ReducerCall call, string? room, bool creates)
     {
         var world = string.IsNullOrEmpty(room) ? HostedWorlds.Main : RoomNames.Normalize(room);
-        if (locator is not null && await locator.FindElsewhereAsync(world) is { } region)
-            throw new RoomNotFoundException($"The room is in the region {region.Name}; call it at {region.Url}");
-        if (OwnerOf(world) is { } port)
-            return CallOutcomes.Decode(await succession!.CallAsync(port, world, call, creates));
-        if (nodes is null)
+        try
         {
-            if (!creates)
-                Find(room, writes: false);
-            return await CallOutcomes.RunAsync(Find(room, writes: true), call);
+            return await RouteAsync(call, room, world, creates);
         }
-
-        if (!string.IsNullOrEmpty(room))
+        catch (RoomNotFoundException)
         {
-            var refusal = await shared!.CheckAsync(world, StoredRoom.ServerAddress, CancellationToken.None, creates);
-            if (refusal != RoomRefusal.None)
-                throw ErrorOf(refusal);
+            if (await ended.RecallAsync(world, call) is { } first)
+                return first;
+            throw;
         }
-
-        return CallOutcomes.Decode(await nodes.CallAsync(world, call.Reducer, call.Arguments.ToArray()));
     }
 
     /// <summary>Starts a room that exists, on any node.</summary>
@@ -85,6 +77,29 @@ internal sealed class WorldCalls(
                 throw ErrorOf(refusal);
             return writes || !visit.World.Status.IsBlank ? visit.World : throw ErrorOf(RoomRefusal.Unknown);
         }
+    }
+
+    private async Task<CallOutcome> RouteAsync(ReducerCall call, string? room, string world, bool creates)
+    {
+        if (locator is not null && await locator.FindElsewhereAsync(world) is { } region)
+            throw new RoomNotFoundException($"The room is in the region {region.Name}; call it at {region.Url}");
+        if (OwnerOf(world) is { } port)
+            return CallOutcomes.Decode(await succession!.CallAsync(port, world, call, creates));
+        if (nodes is null)
+        {
+            if (!creates)
+                Find(room, writes: false);
+            return await CallOutcomes.RunAsync(Find(room, writes: true), world, call, ended);
+        }
+
+        if (!string.IsNullOrEmpty(room))
+        {
+            var refusal = await shared!.CheckAsync(world, StoredRoom.ServerAddress, CancellationToken.None, creates);
+            if (refusal != RoomRefusal.None)
+                throw ErrorOf(refusal);
+        }
+
+        return CallOutcomes.Decode(await nodes.CallAsync(world, call.Reducer, call.Arguments.ToArray()));
     }
 
     /// <summary>During a takeover: the private port of a world's process; null if it belongs to this one.</summary>

@@ -20,6 +20,7 @@ internal sealed partial class RoomWaker(
     SharedTablesService shared,
     ILoggerFactory logs,
     NodeDrain drain,
+    EndedCalls endedCalls,
     INodes? nodes = null
 ) : IRoomHost, IDisposable
 {
@@ -37,6 +38,8 @@ internal sealed partial class RoomWaker(
     public bool IsAlone => nodes is null;
 
     public bool IsDraining => drain.IsDraining;
+
+    public EndedCalls EndedCalls => endedCalls;
 
     public ILogger LogOf(string name) => new RoomLog(logs.CreateLogger("Egregore.Server.Rooms"), name);
 

@@ -1,4 +1,5 @@
 using Egregore.Server;
+using Egregore.Server.Core.Lifecycle;
 using Egregore.Server.Core.Sessions;
 using Egregore.Server.Nodes;
 using Egregore.Server.Operations;
@@ -13,6 +14,12 @@ namespace Egregore.Cluster.Tests;
 public sealed class RestoreTests : IDisposable
 {
     private static readonly PeerId Eve = new(1, 9);
+    private static readonly ReducerCall Keyed = KeyedCalls.Wrap(Tally.Calls.Count(1, 3), "order-17", receiptsMax: 1);
+    private static readonly CallReceipt Receipt = new()
+    {
+        Key = KeyedCalls.Unwrap(Keyed)!.Key,
+        Digest = ulong.MaxValue,
+    };
 
     private readonly Postgres _postgres = new();
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("egregore-restore-");
@@ -27,6 +34,9 @@ public sealed class RestoreTests : IDisposable
             await CountAsync(first, request: 1);
             await UpgradeTests.BackUpAndRestoreAsync(new NpgsqlConnectionStringBuilder(_postgres.Database));
             await CountAsync(first, request: 2);
+            EndedCallsOf(first).Keep("barn", [Receipt]);
+            var refusal = await EndedCallsOf(first).RecallAsync("barn", Keyed);
+            Assert.Contains("used for another call", refusal?.Text);
             await Sanctions(first).ImposeAsync(new NewSanction($"{Eve}", SanctionKind.Ban, 86_400_000, "spam"));
             Assert.Equal(0, await CountRewindsAsync(first));
             Assert.Contains("stop all nodes first", await RestoreAsync(Backup));
@@ -40,6 +50,7 @@ public sealed class RestoreTests : IDisposable
             Assert.Equal(1, await WorldsOf(node).CallAsync(Tally.Calls.CallsOf(1), room));
         Assert.Equal("spam", Assert.Single(await Sanctions(node).ListAsync(Eve)).Reason);
         Assert.Equal(1, await CountRewindsAsync(node));
+        Assert.Null(await EndedCallsOf(node).RecallAsync("barn", Keyed));
     }
 
     public void Dispose()
@@ -49,6 +60,8 @@ public sealed class RestoreTests : IDisposable
     }
 
     private static EgregoreWorlds WorldsOf(EgregoreServer node) => node.Services.GetRequiredService<EgregoreWorlds>();
+
+    private static EndedCalls EndedCallsOf(EgregoreServer node) => node.Services.GetRequiredService<EndedCalls>();
 
     private static SanctionStore Sanctions(EgregoreServer node) => node.Services.GetRequiredService<SanctionStore>();
 

@@ -114,6 +114,53 @@ public sealed class CallApiTests
     }
 
     [Fact]
+    public async Task A_repeated_call_gets_its_first_answer_after_its_room_has_closed_and_ended()
+    {
+        using var folder = new TestFolder();
+        const string Body = """{"name":"ada","coins":5}""";
+        const string First = """200 {"value":"5"}""";
+        await using (var server = await StartAsync(folder.Path))
+        {
+            Assert.Equal(First, await PostAsync(server, "call/add?room=den&create=true", Body, "k1"));
+            await server.Worlds.CallAsync(RoomEnds.ByOperator("Over."), "den");
+            Assert.Equal(First, await PostAsync(server, "call/add?room=den", Body, "k1"));
+            await AwaitDeletionAsync(server, folder.Path);
+            Assert.Equal(First, await PostAsync(server, "call/add?room=den", Body, "k1"));
+        }
+
+        await using var next = await StartAsync(folder.Path);
+        await next.Worlds.CallAsync(Vault.Calls.Add("bob", 1), "den");
+        Assert.Equal(First, await PostAsync(next, "call/add?room=den", Body, "k1"));
+        Assert.Contains("used for another call", await PostAsync(next, "call/add?room=den", """{"name":"x"}""", "k1"));
+        Assert.Equal([new Vault.Purse("bob", 1)], await next.Worlds.RowsAsync<Vault.Purse>("den"));
+        Assert.Equal(First, await PostAsync(next, "call/add?room=barn&create=true", Body, "k1"));
+        Assert.Single(await next.Worlds.RowsAsync<Vault.Purse>("barn"));
+    }
+
+    [Fact]
+    public async Task A_call_that_a_restore_has_undone_runs_again_although_its_room_had_ended()
+    {
+        using var folder = new TestFolder();
+        var (data, backup) = ($"{folder.Path}/data", $"{folder.Path}/backup");
+        const string Body = """{"name":"ada","coins":5}""";
+        await using (var server = await StartAsync(data))
+        {
+            await PostAsync(server, "call/add?room=den&create=true", Body, "k1");
+            Internal.WorldBackup.Copy(data, backup);
+            await PostAsync(server, "call/add?room=den", Body, "k2");
+            await server.Worlds.CallAsync(RoomEnds.ByOperator("Over."), "den");
+            await AwaitDeletionAsync(server, data);
+        }
+
+        Internal.WorldRestore.Run(backup, data);
+
+        await using var restored = await StartAsync(data);
+        await PostAsync(restored, "call/add?room=den", Body, "k1");
+        await PostAsync(restored, "call/add?room=den", Body, "k2");
+        Assert.Equal([new Vault.Purse("ada", 10)], await restored.Worlds.RowsAsync<Vault.Purse>("den"));
+    }
+
+    [Fact]
     public async Task A_webhook_takes_json_or_a_form_in_any_room_and_its_key_allows_nothing_else()
     {
         await using var server = await StartAsync();
@@ -216,6 +263,18 @@ public sealed class CallApiTests
                     server.Time.Advance(TimeSpan.FromSeconds(60));
                 await sweep.WaitAsync(timeout.Token);
             }
+        }
+    }
+
+    private static async Task AwaitDeletionAsync(TestServer server, string data)
+    {
+        var rooms = server.Server.Services.GetRequiredService<GameRooms>();
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(120));
+        while (Directory.Exists($"{data}/rooms/den"))
+        {
+            var sweep = rooms.NextSweepAsync();
+            server.Time.Advance(TimeSpan.FromSeconds(10));
+            await sweep.WaitAsync(timeout.Token);
         }
     }
 

@@ -24,6 +24,7 @@ internal static class ClusterRestore
         "shared_entry",
         "shared_log",
         "shared_lease",
+        "ended_call",
     ];
 
     /// <param name="from">A database into which a backup was loaded. It is upgraded to this version.</param>
@@ -77,13 +78,19 @@ internal static class ClusterRestore
             : null;
     }
 
+    /// <summary>The table of ended calls exists only after its first use.</summary>
+    private static bool Has(NpgsqlConnection database, string table) =>
+        database.ExecuteScalar<bool>("SELECT to_regclass(@table) IS NOT NULL", new { table });
+
     private static string[] Replace(NpgsqlConnection source, NpgsqlConnection target)
     {
         var number = target.ExecuteScalar<int>("UPDATE egregore SET restores = restores + 1 RETURNING restores");
         var replaced = $"replaced_{number}";
-        foreach (var table in GameTables)
+        foreach (var table in GameTables.Where(table => Has(target, table)))
         {
             target.Execute($"CREATE TABLE {replaced}_{table} AS TABLE {table}; TRUNCATE {table}");
+            if (!Has(source, table))
+                continue;
             using var rows = source.BeginRawBinaryCopy($"COPY {table} TO STDOUT (FORMAT BINARY)");
             using var copy = target.BeginRawBinaryCopy($"COPY {table} FROM STDIN (FORMAT BINARY)");
             rows.CopyTo(copy);
