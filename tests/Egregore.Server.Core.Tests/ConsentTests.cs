@@ -25,6 +25,7 @@ public sealed partial class ConsentTests
     [InlineData("")]
     [InlineData("listed")]
     [InlineData("m-shared-code")]
+    [InlineData("p-posted-in-public")]
     public void No_signal_has_the_address_of_a_player_who_has_not_agreed(string room)
     {
         // A module keeps her in the mesh, through the server.
@@ -91,14 +92,6 @@ public sealed partial class ConsentTests
         players[3].LinkWithStrangers = true;
         Attack(players[3], players[0]);
         Assert.Empty(_revealed);
-    }
-
-    [Fact]
-    public void Friends_in_a_private_room_link_without_being_asked()
-    {
-        var (ada, bob) = (Join("p-secret", agrees: false), Join("p-secret", agrees: false));
-        _world.AdvanceUntil(() => ada.ClientCore.IsDirect(bob.Id), secondsMax: 3);
-        Assert.Equal(2, _revealed.Count);
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using Egregore.Protocol;
-using Egregore.Server.Core.Identity;
 using Egregore.Server.Core.Sessions;
 using Egregore.Server.Core.Telemetry;
 using Egregore.World;
@@ -36,12 +35,11 @@ internal sealed class LinkControl(
 
     public bool HasMeshModules => settings.Definition.HasMeshModules;
 
-    /// <summary>Whether a link could show a player's address to an uninvited player.</summary>
-    public bool HasStrangers => !services.IsLocal && !IsAmongFriends && Policy != LinkPolicy.Hidden;
-
-    /// <summary>A platform's lobby or call may be open to anybody.</summary>
-    private bool IsAmongFriends =>
-        settings.Kind == WorldKind.PrivateRoom && !InstanceRooms.IsInstance(settings.RoomName);
+    /// <summary>
+    /// Whether a link could show a player's address to a stranger. So could one in a private room, since its code may
+    /// be posted anywhere.
+    /// </summary>
+    public bool HasStrangers => !services.IsLocal && Policy != LinkPolicy.Hidden;
 
     public static LinkPolicy PolicyOf(Game game, WorldDefinition definition, AuthorityOptions options)
     {
