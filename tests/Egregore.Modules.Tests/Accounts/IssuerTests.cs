@@ -73,6 +73,23 @@ public sealed class IssuerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_token_of_a_second_issuer_joins_the_account_after_a_recent_sign_in_and_never_switches_it()
+    {
+        await StartAsync("PublicKey", _portal.PublicKey);
+        using var laptop = _club.NewDevice();
+        using var phone = _club.NewDevice();
+        await laptop.LogInAsync(_club.Token("ada"));
+        _club.Time.Advance(TimeSpan.FromMinutes(11));
+        Assert.StartsWith("sign-in-required", await RefusalAsync(() => laptop.LogInAsync(_portal.Token("Ada", Now))));
+
+        await laptop.LogInAsync(_club.Token("ada"));
+
+        Assert.Equal($"{laptop.Id}", await laptop.LogInAsync(_portal.Token("Ada", Now)));
+        Assert.Equal($"{laptop.Id}", await phone.LogInAsync(_portal.Token("Ada", Now)));
+        Assert.NotEqual($"{laptop.Id}", await laptop.LogInAsync(_portal.Token("Bob", Now)));
+    }
+
+    [Fact]
     public async Task Unreadable_keys_are_an_outage()
     {
         await StartAsync("KeysUrl", $"{_portal.Address}/broken");

@@ -27,13 +27,17 @@ internal sealed class SignIns(AccountStore store)
     /// <summary>The id prefix of a login that had already been removed when its account was deleted.</summary>
     private const string Removed = "removed:";
 
+    private const string OtherAccount =
+        "This device is signed in to an account without this login. Sign in to that account again to add the login, "
+        + "or sign out to start a new account with it.";
+
     /// <summary>Whether a device is a guest, or has just signed in.</summary>
     public static bool IsFresh(Sql sql, PeerId device) =>
         !sql.Exists($"SELECT 1 FROM account_device WHERE device = {device} AND added < {sql.NowMs - FreshMs}");
 
     /// <summary>
     /// Signs a device in as the owner of a login. A new login joins the device's account, or turns its guest into
-    /// one. If the account has a login of that provider already, or the login is a token, it starts another account.
+    /// one. If the account has a login of that provider already, it starts another account.
     /// </summary>
     /// <param name="device">It may have been revoked.</param>
     /// <param name="label">As in <see cref="DeviceInfo"/>.</param>
@@ -103,6 +107,10 @@ internal sealed class SignIns(AccountStore store)
     /// <exception cref="AccountRefusal">The device was signed out, or its sign-in is old.</exception>
     public async Task<PeerId> DeleteAsync(PeerId device) =>
         (await store.ChangeAsync(sql => [Delete(sql, RequireFresh(sql, device))]))[0];
+
+    /// <summary>The same for an operator, unless the player is deleted already.</summary>
+    public Task DeletePlayerAsync(PeerId player) =>
+        store.ChangeAsync(sql => Exists(sql, player) && !IsLive(sql, player) ? [] : [Delete(sql, player)]);
 
     /// <summary>The player of a device that is a guest, or has just signed in.</summary>
     /// <exception cref="AccountRefusal">It is neither.</exception>
@@ -180,14 +188,15 @@ internal sealed class SignIns(AccountStore store)
         var joins =
             account is { IsGuest: false }
             && (former ?? current) == current
-            && (!isToken || former is not null)
             && (provider == Proof.Passkey || account.Logins.All(login => login.Provider != provider));
         if (joins)
         {
-            // Otherwise a thief could add a login and sign in with it. A token login here is a former one of this
-            // account.
+            // Otherwise a thief could add a login and sign in with it. A page cannot confirm the return of a token's
+            // former login.
             if (!isToken)
                 RequireFresh(sql, device);
+            else if (former is null && !IsFresh(sql, device))
+                throw new AccountRefusal(StatusCodes.Status403Forbidden, "sign-in-required", OtherAccount);
             return account!.Logins.Count < LoginsMax
                 ? current!.Value
                 : throw AccountRefusal.Bad($"An account can have {LoginsMax} ways to sign in. Remove one.");
