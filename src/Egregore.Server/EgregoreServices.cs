@@ -87,6 +87,7 @@ public static class EgregoreServices
             s.GetRequiredService<Tickets>(),
             s.GetRequiredService<TrustSigner>(),
             s.GetRequiredService<ReputationService>(),
+            new(() => s.GetRequiredService<AuthorityServices>().Sanctions),
             s.GetService<AccountDirectory>(),
             s.GetService<RegionKey>()
         ));
@@ -134,7 +135,8 @@ public static class EgregoreServices
                 s.GetRequiredService<WorldCalls>(),
                 s.GetRequiredService<SharedTablesService>(),
                 s.GetRequiredService<RoomSaves>(),
-                s.GetRequiredService<PlayerDirectory>()
+                s.GetRequiredService<PlayerDirectory>(),
+                s.GetServices<Seams.IPlayerData>
             )
         );
         if (options.Regions.IsSet)
@@ -298,6 +300,7 @@ public static class EgregoreServices
         ConsoleApi.Map(reads, actions);
         ConsoleRoomApi.Map(reads, actions, repairs);
         ConsolePlayerApi.Map(reads, actions);
+        PersonalDataApi.Map(repairs);
         HealthApi.Map(app);
         WhereApi.Map(app);
         NodeApi.Map(app);

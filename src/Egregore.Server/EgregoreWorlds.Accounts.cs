@@ -31,8 +31,8 @@ public sealed partial class EgregoreWorlds
         );
 
     /// <summary>
-    /// Deletes a player's rows of all account-scoped tables, and its name on leaderboards and in the console. It
-    /// completes when that is durable, and may be repeated. Rooms keep their own rows.
+    /// Deletes a player's rows of all account-scoped tables, and its name on leaderboards and in the console, and
+    /// withdraws its listings. It completes when that is durable, and may be repeated. Rooms keep their own rows.
     /// </summary>
     /// <exception cref="InvalidOperationException">The shared tables cannot be written at the moment.</exception>
     public async Task DeleteAccountRowsAsync(PeerId player)
@@ -52,7 +52,8 @@ public sealed partial class EgregoreWorlds
         {
             if (_shared.Data?.TryDelete(player) == false)
                 return false;
-            _players.DeleteAsync(player).GetAwaiter().GetResult();
+            Task[] rest = [_players.DeleteAsync(player), .. _playerData().Select(module => module.EraseAsync(player))];
+            Task.WhenAll(rest).GetAwaiter().GetResult();
             return true;
         }
     }

@@ -23,12 +23,22 @@ public sealed partial class EgregoreWorlds
     private readonly RoomSaves _saves;
     private readonly PlayerDirectory _players;
 
-    internal EgregoreWorlds(WorldCalls calls, SharedTablesService shared, RoomSaves saves, PlayerDirectory players)
+    // Resolved late, because modules need the worlds.
+    private readonly Func<IEnumerable<Seams.IPlayerData>> _playerData;
+
+    internal EgregoreWorlds(
+        WorldCalls calls,
+        SharedTablesService shared,
+        RoomSaves saves,
+        PlayerDirectory players,
+        Func<IEnumerable<Seams.IPlayerData>> playerData
+    )
     {
         _calls = calls;
         _shared = shared;
         _saves = saves;
         _players = players;
+        _playerData = playerData;
     }
 
     /// <summary>

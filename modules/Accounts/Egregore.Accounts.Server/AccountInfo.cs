@@ -1,4 +1,5 @@
 using Egregore.Server.Core.Identity;
+using Egregore.Server.Identity;
 
 namespace Egregore.Accounts.Server;
 
@@ -8,7 +9,7 @@ namespace Egregore.Accounts.Server;
 /// <param name="Roles">The roles that operators and providers have granted, sorted.</param>
 /// <param name="Logins">The sign-in methods; empty for a guest.</param>
 /// <param name="Devices">The devices that are signed in.</param>
-/// <param name="Ban">Null if the operator has not banned the player.</param>
+/// <param name="Ban">The account's, the console's or the anti-cheat's, whichever ends last; or null.</param>
 public sealed record AccountInfo(
     string Id,
     long CreatedMs,
@@ -22,6 +23,15 @@ public sealed record AccountInfo(
     public bool IsGuest => Logins.Count == 0;
 
     internal PeerId Player => PeerId.TryParse(Id, out var player) ? player : default;
+
+    /// <summary>The store knows only the account's own ban.</summary>
+    internal AccountInfo WithAllBans(PlayerLogins logins, long nowMs) =>
+        logins.BanOf(Player, nowMs) is var (endsMs, reason) && endsMs > (Ban?.EndsMs ?? 0)
+            ? this with
+            {
+                Ban = new BanInfo(endsMs, reason),
+            }
+            : this;
 
     /// <summary>The account as the game's rules see it.</summary>
     internal PlayerAccount ToPlayerAccount() => Login.AccountOf(CreatedMs, Logins.Select(one => one.Provider), Roles);
@@ -42,7 +52,7 @@ public sealed record LoginInfo(string Id, string Provider, string Subject, strin
 /// <param name="SeenMs">When it last logged in, to the hour.</param>
 public sealed record DeviceInfo(string Id, string Label, long AddedMs, long SeenMs);
 
-/// <summary>An operator's ban from all worlds of the server.</summary>
+/// <summary>A ban from all worlds of the server.</summary>
 /// <param name="EndsMs">Milliseconds since the Unix epoch.</param>
 /// <param name="Reason">The reason shown to the player.</param>
 public sealed record BanInfo(long EndsMs, string Reason);

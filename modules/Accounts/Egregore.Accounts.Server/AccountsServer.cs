@@ -5,6 +5,7 @@ using Egregore.Accounts.Server.SignIn;
 using Egregore.Accounts.Server.Storage;
 using Egregore.Server;
 using Egregore.Server.Core.Identity;
+using Egregore.Server.Identity;
 using Egregore.Server.Regions;
 using Egregore.Server.Seams;
 
@@ -46,7 +47,12 @@ public sealed class AccountsServer : ServerModule
             .AddSingleton(AccountStore.Format)
             .AddSingleton<SignIns>()
             .AddSingleton<AccountDirectory>(s => s.GetRequiredService<AccountStore>())
-            .AddSingleton(s => new EgregoreAccounts(s.GetRequiredService<AccountStore>(), s.GetRequiredService<Game>()))
+            .AddSingleton(s => new EgregoreAccounts(
+                s.GetRequiredService<AccountStore>(),
+                s.GetRequiredService<PlayerLogins>(),
+                s.GetRequiredService<Game>()
+            ))
+            .AddSingleton<IPlayerData, AccountData>()
             .AddSingleton(s => new Seal(s.GetRequiredService<LoginKeys>()))
             .AddSingleton<ProviderHttp>()
             .AddSingleton<Tokens>()

@@ -1,5 +1,6 @@
 using Egregore.Accounts.Server.Storage;
 using Egregore.Modules;
+using Egregore.Server.Identity;
 
 namespace Egregore.Accounts.Server;
 
@@ -17,14 +18,15 @@ public sealed class EgregoreAccounts
     private const int BanDaysMax = 36_500;
 
     private readonly AccountStore _store;
+    private readonly PlayerLogins _logins;
     private readonly IAccountRules? _rules;
 
-    internal EgregoreAccounts(AccountStore store, Game game) =>
-        (_store, _rules) = (store, game.Modules.OfType<IAccountRules>().FirstOrDefault());
+    internal EgregoreAccounts(AccountStore store, PlayerLogins logins, Game game) =>
+        (_store, _logins, _rules) = (store, logins, game.Modules.OfType<IAccountRules>().FirstOrDefault());
 
     /// <summary>Reads an account. An id without one is a guest.</summary>
     public Task<AccountInfo> FindAsync(PeerId player) =>
-        _store.Database.ReadAsync(sql => AccountStore.Find(sql, player));
+        _store.Database.ReadAsync(sql => AccountStore.Find(sql, player).WithAllBans(_logins, sql.NowMs));
 
     /// <summary>
     /// Whether a device still plays as a player, and is a guest or has signed in within the last ten minutes. Require

@@ -37,6 +37,7 @@ public sealed class PaymentsServer : ServerModule
             .AddSingleton(Schema.Format)
             .AddSingleton(Create)
             .AddSingleton<IHelperPayroll>(s => s.GetRequiredService<PaymentSystem>().Payroll)
+            .AddSingleton<IPlayerData, WalletData>()
             .AddSingleton<WalletApi>()
             .AddHostedService<Upkeep>();
     }

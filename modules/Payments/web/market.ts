@@ -78,11 +78,14 @@ function confirmThen(question: string, consequence: string, yes: string, action:
 }
 
 function draw(answer: Storefront): void {
-  const { terms, balances, products, assets, hasMore, playMinutes } = (shop = answer);
+  const { terms, balances, products, assets, hasMore, playMinutes, ban } = (shop = answer);
   const isSelling = view.value === 'mine';
   text('wallet', `Your wallet: ${inCredits(balances.spendable)}`);
   const title = (document.querySelector('h1')!.textContent = terms.hasMarket ? 'Marketplace' : 'Shop');
   void brand.then(({ name }) => (document.title = `${title} · ${name}`));
+  byId('ban').hidden = !ban;
+  if (ban)
+    text('ban', `You cannot buy or sell. You are banned until ${new Date(ban.endsMs).toLocaleString()}: ${ban.reason}`);
   text('play-time', `Your play time: ${counted(Math.max(0, playMinutes ?? 0), 'minute')}.`);
   byId('play-time').hidden = isSelling || playMinutes === null;
   byId('products').hidden = isSelling;

@@ -102,6 +102,7 @@ export interface Storefront {
   assets: AssetView[];
   hasMore: boolean;
   playMinutes: number | null;
+  ban: { endsMs: number; reason: string } | null;
 }
 
 export interface Overview {

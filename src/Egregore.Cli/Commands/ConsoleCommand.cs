@@ -30,8 +30,8 @@ internal sealed class ConsoleCommand : Command
         _server = new RunningServer(this);
     }
 
-    /// <summary>The role that its action needs.</summary>
-    public string Role { get; init; } = "moderator";
+    /// <summary>The role that it needs; null for <c>auditor</c> if it reads, and <c>moderator</c> if it acts.</summary>
+    public string? Role { get; init; }
 
     /// <summary>Prints the answer as JSON.</summary>
     public ConsoleCommand Gets(Func<ParseResult, string> path) =>
@@ -94,7 +94,7 @@ internal sealed class ConsoleCommand : Command
         SetAction(
             async (result, cancel) =>
             {
-                using var http = _server.Connect(result, method == HttpMethod.Get ? "auditor" : Role);
+                using var http = _server.Connect(result, Role ?? (method == HttpMethod.Get ? "auditor" : "moderator"));
                 using var request = new HttpRequestMessage(method, "api/" + path(result));
                 request.Content = body is null ? null : JsonContent.Create(body(result));
                 try

@@ -141,7 +141,13 @@ internal static class ConsoleCommands
         var player = new Argument<string>("player") { Description = "The player's id, as 'players find' prints it" };
         var minutes = new Option<long>("--minutes") { Description = "How long it lasts", Required = true };
         var reason = Reason();
-        return new Command("players", "Find, kick, mute and ban the players of a running server")
+        var yes = new Option<bool>("--yes") { Description = "Confirm that this cannot be undone", Required = true };
+        yes.Validators.Add(result =>
+        {
+            if (!result.GetValue(yes))
+                result.AddError("nothing is deleted without --yes");
+        });
+        return new Command("players", "Find, sanction, export and delete the players of a running server")
         {
             new ConsoleCommand("find", "Search for players, also offline ones", text).Lists(
                 result => $"console/players?find={Escape(result.GetValue(text))}",
@@ -163,6 +169,14 @@ internal static class ConsoleCommands
             new ConsoleCommand("unmute", "Lift a mute", player).Sends(HttpMethod.Delete, At("/mute")),
             Impose("ban", "Keep a player out of all worlds"),
             new ConsoleCommand("unban", "Lift a ban", player).Sends(HttpMethod.Delete, At("/ban")),
+            new ConsoleCommand("export", "Print a player's account, wallet and account rows as JSON", player)
+            {
+                Role = "host",
+            }.Gets(At("/export")),
+            new ConsoleCommand("delete", "Delete a player's account, account rows and name", player, yes)
+            {
+                Role = "host",
+            }.Sends(HttpMethod.Delete, At("")),
         };
 
         Func<ParseResult, string> At(string path) =>

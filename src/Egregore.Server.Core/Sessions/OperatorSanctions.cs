@@ -37,6 +37,9 @@ internal sealed class OperatorSanctions
     /// <summary>The message for a banned player; null if the player is not banned.</summary>
     public string? FindBan(PeerId player, long nowMs) => Find(player, SanctionKind.Ban, "banned", nowMs);
 
+    /// <summary>A player's last ban, which may have just ended; the default value if it has none.</summary>
+    public (long EndsMs, string Reason) BanOf(PeerId player) => _active.GetValueOrDefault((player, SanctionKind.Ban));
+
     /// <summary>The message for a muted player; null if the player is not muted.</summary>
     public string? FindMute(PeerId player, long nowMs) => Find(player, SanctionKind.Mute, "muted", nowMs);
 

@@ -3,6 +3,7 @@ using Egregore.Protocol;
 using Egregore.Server.Core.Identity;
 using Egregore.Server.Core.Immunity;
 using Egregore.Server.Core.Routing;
+using Egregore.Server.Core.Sessions;
 using Egregore.Server.Core.Telemetry;
 using Egregore.Server.Regions;
 
@@ -17,6 +18,7 @@ public sealed class PlayerLogins
     private readonly Tickets _tickets;
     private readonly TrustSigner _signer;
     private readonly ReputationService _reputation;
+    private readonly Lazy<OperatorSanctions> _sanctions;
     private readonly AccountDirectory? _accounts;
     private readonly RegionKey? _regions;
 
@@ -24,6 +26,7 @@ public sealed class PlayerLogins
         Tickets tickets,
         TrustSigner signer,
         ReputationService reputation,
+        Lazy<OperatorSanctions> sanctions,
         AccountDirectory? accounts,
         RegionKey? regions
     )
@@ -32,6 +35,7 @@ public sealed class PlayerLogins
         _tickets = tickets;
         _signer = signer;
         _reputation = reputation;
+        _sanctions = sanctions;
         _accounts = accounts;
     }
 
@@ -90,6 +94,15 @@ public sealed class PlayerLogins
 
     /// <summary>A player's current sanction, and the state of its appeal.</summary>
     public PenaltyInfo SanctionOf(PeerId player, long nowMs) => _reputation.Describe(player, nowMs);
+
+    /// <summary>A player's ban by the console or by the anti-cheat, whichever ends last; null if it has none.</summary>
+    public (long EndsMs, string Reason)? BanOf(PeerId player, long nowMs)
+    {
+        var ban = _sanctions.Value.BanOf(player);
+        if (_reputation.FindPenalty(player, nowMs) is { Step: PenaltyStep.Removal } cheat && cheat.UntilMs > ban.EndsMs)
+            ban = (cheat.UntilMs, cheat.Reason);
+        return ban.EndsMs > nowMs ? ban : null;
+    }
 
     private static IResult Unreachable(string text) =>
         Refuse(StatusCodes.Status503ServiceUnavailable, "unreachable", text);

@@ -46,7 +46,9 @@ internal static class ConsolePlayerApi
             .WithCost(QueryCost)
             .WithSummary($"At most {PlayerDirectory.FoundMax} players whose name or id begins with `find`");
         reads
-            .MapGet("/players/{player}", DescribeAsync)
+            .MapGet("/players/{player}", ([AsParameters] PlayerLookup lookup) =>
+                lookup.DescribeAsync(hasEngineRows: false)
+            )
             .WithCost(QueryCost)
             .WithSummary("A player's rooms, sanctions and account rows, also while it is offline");
         actions
@@ -81,7 +83,7 @@ internal static class ConsolePlayerApi
         }
     }
 
-    private static PeerId IdOf(string player) =>
+    public static PeerId IdOf(string player) =>
         PeerId.TryParse(player, out var id)
             ? id
             : throw Bad("A player's id has 32 hexadecimal digits. Search for the player's name to find it.");
@@ -98,7 +100,7 @@ internal static class ConsolePlayerApi
             : await CompleteAsync(await players.FindAsync(find), nodes, reputation, time);
 
     /// <summary>Adds what the directory does not store.</summary>
-    private static async Task<PlayerEntry[]> CompleteAsync(
+    public static async Task<PlayerEntry[]> CompleteAsync(
         List<PlayerEntry> entries,
         NodeRequests nodes,
         ReputationService reputation,
@@ -118,34 +120,6 @@ internal static class ConsolePlayerApi
                 }
             ),
         ];
-    }
-
-    private static async Task<PlayerDetails> DescribeAsync(
-        string player,
-        PlayerDirectory players,
-        SanctionStore sanctions,
-        ReputationService reputation,
-        EgregoreWorlds worlds,
-        WorldInspector inspector,
-        NodeRequests nodes,
-        TimeProvider time
-    )
-    {
-        var id = IdOf(player);
-        var entry = await players.FindAsync(id) ?? new PlayerEntry(id.ToString(), "", 0, 0, []);
-        var rows = await worlds.ExportAccountAsync(id, includePrivate: true);
-        var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        var hours = reputation.TrustOf(id, nowMs).Evidence;
-        return new PlayerDetails(
-            (await CompleteAsync([entry], nodes, reputation, time))[0],
-            await sanctions.ListAsync(id),
-            reputation.Describe(id, nowMs),
-            hours.Right,
-            hours.Wrong,
-            rows.Where(table => inspector.TableNames.Contains(table.Key))
-                .ToDictionary(table => table.Key, table => WorldInspector.ToJson(table.Value)),
-            nowMs
-        );
     }
 
     private static async Task<NoContent> KickAsync(

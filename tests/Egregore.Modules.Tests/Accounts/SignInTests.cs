@@ -256,6 +256,26 @@ public abstract class SignInTests(ClubServer club)
     }
 
     [Fact]
+    public async Task An_operator_exports_and_deletes_a_player_who_is_online()
+    {
+        using var joe = club.NewDevice();
+        await using var client = await joe.JoinAsync(club.Token("joe"));
+        await CallAsync(client, Club.Calls.SetMotto("Forget me"));
+        using var http = new HttpClient { BaseAddress = club.Server.Address };
+        var path = $"api/console/players/{joe.Id}";
+        Assert.Equal(HttpStatusCode.Unauthorized, (await http.DeleteAsync(path)).StatusCode);
+        http.DefaultRequestHeaders.Authorization = new("Bearer", ClubServer.ApiKey);
+        Assert.Contains("Forget me", await http.GetStringAsync($"{path}/export"));
+
+        for (var i = 0; i < 2; i++)
+            Assert.Equal(HttpStatusCode.NoContent, (await http.DeleteAsync(path)).StatusCode);
+
+        await UntilAsync(client, () => client.Refusal is not null);
+        Assert.DoesNotMatch("Forget me|\"joe\"", await http.GetStringAsync($"{path}/export"));
+        Assert.StartsWith("signed-out", await RefusalAsync(() => joe.LogInAsync()));
+    }
+
+    [Fact]
     public async Task A_provider_that_is_down_gives_a_clear_error()
     {
         using var device = club.NewDevice();

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text;
+using System.Text.Json.Nodes;
 using Egregore.Accounts;
 using Egregore.Accounts.Server;
 using Egregore.Cluster;
@@ -111,6 +112,81 @@ public sealed class WalletApiTests : IDisposable
     }
 
     [Fact]
+    public async Task A_ban_from_the_console_shows_on_both_pages_and_stops_purchases_until_it_is_lifted()
+    {
+        await using var server = await EgregoreServer.StartAsync(new Labyrinth(), Options("one"));
+        using var eve = new Customer(server.Address);
+        using var console = ConsoleOf(server);
+        await FundAsync(eve);
+        var order = new
+        {
+            id = "b",
+            item = "hints",
+            credits = 70,
+        };
+
+        await console.PutAsJsonAsync($"players/{eve.Id}/ban", new { minutes = 60, reason = "Spam." });
+
+        await RefusedAsync(403, eve, "buy", order);
+        Assert.Equal("Spam.", (string?)(await eve.RequestAsync("search"))["ban"]!["reason"]);
+        Assert.Equal("Spam.", (string?)(await eve.RequestAsync("../account/login"))["account"]!["ban"]!["reason"]);
+        await console.DeleteAsync($"players/{eve.Id}/ban");
+        await eve.RequestAsync("buy", order);
+        Assert.Null((await eve.RequestAsync("search"))["ban"]);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_deleted_player_sells_nothing_any_more(bool isByOperator)
+    {
+        await using var server = await EgregoreServer.StartAsync(new Labyrinth(), Options("one"), AddCatalog);
+        using var ada = new Customer(server.Address);
+        using var bob = new Customer(server.Address);
+        using var console = ConsoleOf(server);
+        var offer = new
+        {
+            id = "a",
+            item = await Mazes.ShareAsync(server, bob.Id, Mazes.Maze(1)),
+            credits = 100,
+        };
+        await SignInAsync(bob);
+        await bob.RequestAsync("list", offer);
+        await FundAsync(ada);
+        Assert.Single((await ada.RequestAsync("search"))["assets"]!.AsArray());
+
+        if (isByOperator)
+            (await console.DeleteAsync($"players/{bob.Id}")).EnsureSuccessStatusCode();
+        else
+            await bob.RequestAsync("../account/delete");
+
+        Assert.Empty((await ada.RequestAsync("search"))["assets"]!.AsArray());
+        await RefusedAsync(404, ada, "buy", offer);
+        await RefusedAsync(403, bob, "wallet", new { });
+    }
+
+    [Fact]
+    public async Task An_operators_export_has_the_account_and_more_than_a_page_of_purchases()
+    {
+        await using var server = await EgregoreServer.StartAsync(
+            new Labyrinth(),
+            Options("one", "Payments:Prices:hints=1")
+        );
+        using var ada = new Customer(server.Address);
+        using var console = ConsoleOf(server);
+        await FundAsync(ada);
+        var shop = server.Services.GetRequiredService<PaymentSystem>().Shop;
+        for (var i = 0; i < 51; i++)
+            await shop.BuyAsync(ada.Id, $"{i}", "hints", 1, isConfirmed: true);
+
+        var export = JsonNode.Parse(await console.GetStringAsync($"players/{ada.Id}/export"))!;
+
+        Assert.Equal("token", (string?)export["modules"]!["account"]!["logins"]![0]!["provider"]);
+        Assert.Equal(51, export["modules"]!["wallet"]!["purchases"]!.AsArray().Count);
+        Assert.InRange(export["modules"]!["wallet"]!["history"]!.AsArray().Count, 52, 200);
+    }
+
+    [Fact]
     public async Task Only_an_account_that_may_play_claims_rates_or_trades()
     {
         var time = new ManualTime();
@@ -202,9 +278,6 @@ public sealed class WalletApiTests : IDisposable
         }
         await ada.RequestAsync("buy", offer);
         Assert.Equal((68, 17), (await bob.BalanceAsync("held"), await cleo.BalanceAsync("held")));
-
-        static void AddCatalog(IServiceCollection services) =>
-            services.AddSingleton<IAssetCatalog>(s => AssetCatalog.Create(s)!);
     }
 
     [Fact]
@@ -257,6 +330,16 @@ public sealed class WalletApiTests : IDisposable
                 new ClusterOptions { Database = postgres.Database, Endpoint = $"127.0.0.1:{Postgres.FreePort()}" }
             );
     }
+
+    private static void AddCatalog(IServiceCollection services) =>
+        services.AddSingleton<IAssetCatalog>(s => AssetCatalog.Create(s)!);
+
+    private static HttpClient ConsoleOf(EgregoreServer server) =>
+        new()
+        {
+            BaseAddress = new Uri(server.Address, "api/console/"),
+            DefaultRequestHeaders = { Authorization = new("Bearer", Key) },
+        };
 
     private static async Task RaceAsync(params EgregoreServer[] nodes)
     {

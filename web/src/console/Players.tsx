@@ -3,7 +3,7 @@ import { formatLabel, formatPeer } from '../ui/format';
 import { CallForm } from './Call';
 import { RowTable } from './Rows';
 import { TrustCard, TrustScore } from './Trust';
-import { act, LIVE_MS, useApi } from './api';
+import { act, download, LIVE_MS, useApi } from './api';
 import { Button, Card, DialogButton, PlayerLink, Problem, ReasonField, RoomLink, since, Table, timeOf } from './parts';
 import type { PlayerDetails, PlayerEntry } from './types';
 
@@ -23,7 +23,7 @@ interface Account {
   createdMs: number;
   roles: string[];
   logins: { provider: string; label: string }[];
-  ban?: { reason: string };
+  ban?: { endsMs: number; reason: string };
 }
 
 export function PlayersPage() {
@@ -144,7 +144,23 @@ export function PlayerPage({ id }: { id: string }) {
           </DialogButton>
         )}
         {impose('Mute', 'The player cannot chat in any room.')}
-        {impose('Ban', 'The player is disconnected, and cannot join any room.')}
+        {impose('Ban', 'The player is disconnected, and cannot join any room, or buy and sell.')}
+        <Button label="Export" role="host" action={() => download(`${path}/export`, `player-${id}.json`)} />
+        <DialogButton
+          label="Delete"
+          role="host"
+          title={
+            <>
+              Delete <bdi>{name}</bdi>
+            </>
+          }
+          action={() => act('DELETE', path)}
+        >
+          <p>
+            This permanently deletes the player's account, account rows and name, and withdraws its listings. Its bans,
+            its entries in the ledger and its rows in rooms stay.
+          </p>
+        </DialogButton>
       </div>
       <p className="small" id="presence">
         <Presence entry={entry} /> · <code>{id}</code>
@@ -152,7 +168,7 @@ export function PlayerPage({ id }: { id: string }) {
       {account && <p className="small">{describe(account)}</p>}
       <Problem error={error} />
       {account?.ban && (
-        <Problem error={new Error(`The accounts module has banned this player: ${account.ban.reason}`)} />
+        <Problem error={new Error(`Banned until ${timeOf(account.ban.endsMs)}: ${account.ban.reason}`)} />
       )}
       {penalty.penalty && (
         <Problem error={new Error(`Anti-cheat, for ${penalty.minutes} more min: ${penalty.penalty}`)} />

@@ -171,10 +171,11 @@ export function Button({
   );
 }
 
-/** A moderator's button that asks for confirmation in a dialog, whose fields are its children. */
+/** A button that asks for confirmation in a dialog, whose fields are its children. */
 export function DialogButton(props: {
   label: string;
   title: ReactNode;
+  role?: string;
   action: (form: Record<string, string>) => Promise<string | void>;
   children: ReactNode;
 }) {
@@ -184,7 +185,7 @@ export function DialogButton(props: {
   useEffect(() => void (isOpen && dialog.current!.showModal()), [isOpen]);
   return (
     <>
-      <button {...useNeeds('moderator')} onClick={() => setOpen(true)}>
+      <button {...useNeeds(props.role ?? 'moderator')} onClick={() => setOpen(true)}>
         {props.label}
       </button>
       <span role="status" className="small">

@@ -165,6 +165,7 @@ internal sealed class PlayerApi(
             await signIns.SignInAsync(device, LabelOf(context), await tokens.VerifyAsync(token, store.NowMs));
         var account = await store.LogInAsync(device) ?? throw AccountRefusal.SignedOut();
         var key = logins.Certify(request.PublicKey, device, account.Player) ?? throw AccountRefusal.WrongKey();
+        account = account.WithAllBans(logins, store.NowMs);
         return new LoginResponse(account, device.ToString(), key, providers.All, options.NameOf(account));
     }
 
@@ -179,7 +180,7 @@ internal sealed class PlayerApi(
             );
             return new
             {
-                account,
+                account = account.WithAllBans(logins, store.NowMs),
                 rows,
                 leftOut = worlds.ExportOmissions,
                 sanction = logins.SanctionOf(account.Player, store.NowMs),

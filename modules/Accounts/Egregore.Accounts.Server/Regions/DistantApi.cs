@@ -10,7 +10,7 @@ namespace Egregore.Accounts.Server.Regions;
 /// In a distant region: passes all account routes on to the home region, except for a login without a token. A page
 /// that reloads needs that one to return to its match, also while home is unreachable.
 /// </summary>
-internal sealed class DistantApi(HomeAccounts accounts, PlayerLogins logins)
+internal sealed class DistantApi(HomeAccounts accounts, PlayerLogins logins, TimeProvider time)
 {
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -39,6 +39,7 @@ internal sealed class DistantApi(HomeAccounts accounts, PlayerLogins logins)
             var found = await accounts.FindAsync(device) ?? throw AccountRefusal.Unreachable();
             var account = found.Account ?? throw AccountRefusal.SignedOut();
             var key = logins.Certify(request.PublicKey, device, account.Player) ?? throw AccountRefusal.WrongKey();
+            account = account.WithAllBans(logins, time.GetUtcNow().ToUnixTimeMilliseconds());
             return new LoginResponse(account, device.ToString(), key, found.Providers, found.Name);
         }
         catch (AccountRefusal e)

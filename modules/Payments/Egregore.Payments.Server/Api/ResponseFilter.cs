@@ -11,7 +11,7 @@ namespace Egregore.Payments.Server.Api;
 internal sealed class ResponseFilter(Failures failures) : IEndpointFilter
 {
     // The copy has a type resolver. Otherwise Results.Json sets one, and the first requests race to do that.
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Web)
+    public static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Web)
     {
         Converters = { new JsonStringEnumConverter(), new PlayerConverter() },
     };

@@ -161,7 +161,8 @@ internal sealed class WalletApi(
         var storefront = await payments.Database.ReadAsync(sql =>
             Storefront.Read(sql, payments, caller.Player, text, view, request.Page)
         );
-        return storefront with { PlayMinutes = PlayMinutesOf(caller.Player) };
+        var account = await accounts.FindAsync(caller.Player);
+        return storefront with { PlayMinutes = PlayMinutesOf(caller.Player), Ban = account.Ban };
     }
 
     private int? PlayMinutesOf(PeerId player) =>

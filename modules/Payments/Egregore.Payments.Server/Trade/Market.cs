@@ -117,6 +117,12 @@ internal sealed class Market(SqlDatabase database, PaymentOptions options, IAsse
         });
     }
 
+    /// <summary>Takes a seller's assets off the market. Earlier buyers keep them.</summary>
+    public Task WithdrawAllAsync(PeerId seller) =>
+        database.WriteAsync(sql =>
+            sql.Run($"UPDATE payment_listing SET state = 'Withdrawn' WHERE seller = {seller} AND state = 'ForSale'")
+        );
+
     public Task RateAsync(PeerId buyer, string? id, long stars) =>
         database.WriteAsync(sql =>
         {

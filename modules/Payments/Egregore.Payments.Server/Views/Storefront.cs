@@ -25,6 +25,9 @@ internal sealed record Storefront(
     /// <summary>The player's remaining play time; null if the game sells no play time.</summary>
     public int? PlayMinutes { get; init; }
 
+    /// <summary>A banned player cannot buy or sell.</summary>
+    public Accounts.Server.BanInfo? Ban { get; init; }
+
     /// <param name="sql">The snapshot.</param>
     /// <param name="payments">The payment system.</param>
     /// <param name="player">The viewer.</param>

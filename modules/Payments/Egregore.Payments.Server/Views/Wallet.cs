@@ -81,8 +81,8 @@ internal sealed record HistoryLine(
 
 internal sealed record DayTotal(long AtMs, decimal Earned, decimal Spent);
 
-/// <summary>What <c>/account</c> shows. The lists have the newest entries.</summary>
-internal sealed class Wallet(Sql sql, PaymentSystem payments, PeerId player)
+/// <summary>What <c>/account</c> shows. The lists have the newest entries, unless it is whole.</summary>
+internal sealed class Wallet(Sql sql, PaymentSystem payments, PeerId player, bool isWhole = false)
 {
     private const int PageSize = 50;
     private const int DaysShown = 30;
@@ -107,36 +107,40 @@ internal sealed class Wallet(Sql sql, PaymentSystem payments, PeerId player)
         sql.Rows<Order>(
                 $"""
                 SELECT * FROM payment_order WHERE buyer = {player} AND kind <> 'Work'
-                ORDER BY at_ms DESC LIMIT {PageSize}
+                ORDER BY at_ms DESC LIMIT {LimitOf(isWhole)}
                 """
             )
             .ConvertAll(order => new OrderView(order, payments.Shop.ReturnRefusal(sql, order) is null));
 
     public List<OrderView> Sales { get; } =
-        sql.Rows<Order>($"SELECT * FROM payment_order WHERE seller = {player} ORDER BY at_ms DESC LIMIT {PageSize}")
+        sql.Rows<Order>(
+                $"SELECT * FROM payment_order WHERE seller = {player} ORDER BY at_ms DESC LIMIT {LimitOf(isWhole)}"
+            )
             .ConvertAll(order => new OrderView(order));
 
     public List<Deposit> Deposits { get; } =
         sql.Rows<Deposit>(
             $"""
             SELECT * FROM payment_deposit WHERE player = {player} AND checkout <> ''
-            ORDER BY at_ms DESC LIMIT {PageSize}
+            ORDER BY at_ms DESC LIMIT {LimitOf(isWhole)}
             """
         );
 
     public List<Payout> Payouts { get; } =
-        sql.Rows<Payout>($"SELECT * FROM payment_payout WHERE player = {player} ORDER BY at_ms DESC LIMIT {PageSize}");
+        sql.Rows<Payout>(
+            $"SELECT * FROM payment_payout WHERE player = {player} ORDER BY at_ms DESC LIMIT {LimitOf(isWhole)}"
+        );
 
-    public List<HistoryLine> History { get; } = ReadHistory(sql, player, long.MaxValue);
+    public List<HistoryLine> History { get; } = ReadHistory(sql, player, long.MaxValue, LimitOf(isWhole));
 
     public List<DayTotal> Days { get; } = ReadDays(sql, player);
 
     /// <summary>One page of the entries below a number, the newest first, without ended reservations.</summary>
-    public static List<HistoryLine> ReadHistory(Sql sql, PeerId player, long before)
+    public static List<HistoryLine> ReadHistory(Sql sql, PeerId player, long before, int limit = PageSize)
     {
         AccountKind[] kinds = [AccountKind.Bought, AccountKind.Granted, AccountKind.Earned, AccountKind.Debt];
         var entries = kinds.SelectMany(kind => Lines(new(kind, player))).GroupBy(line => line.Number);
-        return [.. entries.OrderByDescending(entry => entry.Key).Take(PageSize).SelectMany(entry => entry)];
+        return [.. entries.OrderByDescending(entry => entry.Key).Take(limit).SelectMany(entry => entry)];
 
         IEnumerable<HistoryLine> Lines(Account account) =>
             sql.Rows<Transfer>(
@@ -145,7 +149,7 @@ internal sealed class Wallet(Sql sql, PaymentSystem payments, PeerId player)
                       AND NOT EXISTS (SELECT 1 FROM ledger_transfer e WHERE e.id = t.id || {Transfer.EndSuffix})
                     UNION ALL SELECT * FROM ledger_transfer t WHERE credit = {account} AND number < {before}
                       AND NOT EXISTS (SELECT 1 FROM ledger_transfer e WHERE e.id = t.id || {Transfer.EndSuffix})
-                    ORDER BY number DESC LIMIT {PageSize}
+                    ORDER BY number DESC LIMIT {limit}
                     """
                 )
                 .Select(one => new HistoryLine(
@@ -158,6 +162,8 @@ internal sealed class Wallet(Sql sql, PaymentSystem payments, PeerId player)
                     sql.FindOrder(OrderIdOf(one))?.Title
                 ));
     }
+
+    private static int LimitOf(bool isWhole) => isWhole ? int.MaxValue : PageSize;
 
     /// <summary>An order's transfers have ids such as <c>order-HASH/0</c> and <c>order-HASH-refund/0</c>.</summary>
     private static string OrderIdOf(Transfer transfer) => string.Join('-', transfer.Id.Split('-', '/').Take(2));
