@@ -367,6 +367,28 @@ public sealed partial class PredictionLevelTests
     }
 
     [Fact]
+    public void A_misprediction_while_a_recovered_match_waits_for_its_players_is_corrected()
+    {
+        var world = NewWorld(() => new Parade { IsRollback = true });
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        ada.Prediction.Fixed = PredictionLevel.Own;
+        world.Advance(seconds: 3);
+        world.StopServer(kill: true);
+        bob.IsOffline = true;
+        world.StartServer();
+        world.Advance(seconds: 3);
+        Assert.True(ada.IsConnected);
+
+        var seat = ada.ClientCore.Cache.Predictor.Seats[0];
+        seat.Stepped = _ => Spoil(seat.Now);
+        world.Advance(seconds: 1);
+        seat.Stepped = null;
+        world.Advance(seconds: 15);
+
+        Assert.Equal(world.PositionOf(ada.Id), ada.Position);
+    }
+
+    [Fact]
     public void Rare_desyncs_are_only_repaired()
     {
         var world = NewWorld(() => new Parade { IsRollback = true });

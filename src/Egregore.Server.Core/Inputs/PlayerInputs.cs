@@ -150,6 +150,16 @@ internal sealed class PlayerInputs : IInputSource
         }
     }
 
+    /// <summary>Ticks have passed without a step, so what the client has predicted for them may be wrong.</summary>
+    public void OnSkipped(long first, long last)
+    {
+        for (var tick = Math.Max(first, NewestTick - _entries.Length); tick <= Math.Min(last, NewestTick); tick++)
+        {
+            if (_entries[SlotOf(tick)] is { Checksum: not null } entry && entry.Tick == tick)
+                Correction.Request();
+        }
+    }
+
     /// <summary>Compares the result of a call with its prediction, if that has moved the seat.</summary>
     public void VerifyCall(long tick, ReadOnlySpan<byte> request)
     {

@@ -65,7 +65,10 @@ internal sealed class TickRunner(
     {
         var due = _clock.TickAt(untilMs);
         var runs = settings.HasTicks && rollback?.AwaitsPlayers(untilMs) != true;
-        _simulation.Tick = Math.Max(_simulation.Tick, runs ? due - _clock.TickAt(MissedMsMax) : due);
+        var lastSkipped = runs ? due - _clock.TickAt(MissedMsMax) : due;
+        if (settings.HasTicks && _simulation.Tick < lastSkipped)
+            stepped.OnSkipped(_simulation.Tick + 1, lastSkipped);
+        _simulation.Tick = Math.Max(_simulation.Tick, lastSkipped);
         if (_simulation.Tick < due)
             StepTo(due);
     }

@@ -104,6 +104,16 @@ internal sealed class SteppedSeats(
         }
     }
 
+    /// <inheritdoc cref="PlayerInputs.OnSkipped"/>
+    public void OnSkipped(long first, long last)
+    {
+        foreach (var seat in _all)
+        {
+            if (seat is ClientSeat client && inputs.HasPredictor(client.Session))
+                client.Session.Inputs?.OnSkipped(first, last);
+        }
+    }
+
     /// <summary>Asks for a correction if a player's prediction is wrong.</summary>
     private void Verify(Session session, bool hasStepped, bool hasChanged)
     {
