@@ -5,11 +5,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer as createListener, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import mqtt from 'mqtt';
-import type { Browser, Page } from 'playwright-core';
-import { createServer, type ViteDevServer } from 'vite';
+import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { launch } from '@web/dev/browser';
 import type { Visit } from './meeting-page';
+import { servePages } from './pages';
 import { newSecret, parseSecret } from '../secret';
 import { EVERYBODY, newIdentity, SignalCipher, type Identity, type Signal } from '../signals';
 
@@ -17,36 +16,25 @@ vi.setConfig({ testTimeout: 400_000, hookTimeout: 200_000 });
 const WAIT = { timeout: 120_000, interval: 100 };
 const folder = mkdtempSync(`${tmpdir()}/egregore-meeting-`);
 const programs: ChildProcess[] = [];
-let server: ViteDevServer;
-let browser: Browser;
+const { browser, urlOf } = servePages();
 let page: Page;
 let relay: string;
 let secret: string;
 let errors: string[];
 
 beforeAll(async () => {
-  server = await createServer({
-    configFile: new URL('../../../../web/dev/vite.config.ts', import.meta.url).pathname,
-    root: new URL('..', import.meta.url).pathname,
-    server: { port: 0, host: '127.0.0.1', hmr: false, watch: null },
-    optimizeDeps: { noDiscovery: true },
-    cacheDir: `${folder}/vite`,
-    logLevel: 'error',
-  });
-  await server.listen();
-  browser = await launch();
   relay = (await startRelay(await freePort())).url;
 });
 
 beforeEach(async () => {
   [secret, errors] = [newSecret(), []];
-  page = await browser.newPage();
+  page = await browser().newPage();
   page.on('pageerror', (error) => errors.push(error.message));
   // Vite's own client would need timers.
   await page.route('**/@vite/client', (route) =>
     route.fulfill({ contentType: 'text/javascript', body: 'export const injectQuery = (url) => url;' }),
   );
-  await page.goto(`${server.resolvedUrls!.local[0]}test/meeting-page.html`, WAIT);
+  await page.goto(urlOf('meeting-page.html'), WAIT);
 });
 
 afterEach(async () => {
@@ -54,10 +42,8 @@ afterEach(async () => {
   expect(errors).toEqual([]);
 });
 
-afterAll(async () => {
+afterAll(() => {
   for (const program of programs) program.kill('SIGKILL');
-  await browser?.close();
-  await server?.close();
   rmSync(folder, { recursive: true });
 });
 
