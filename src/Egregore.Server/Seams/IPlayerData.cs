@@ -18,6 +18,6 @@ public interface IPlayerData
     /// <summary>Ends a player's ways to sign in. It runs first when an operator deletes the player.</summary>
     Task CloseAsync(PeerId player) => Task.CompletedTask;
 
-    /// <summary>Removes what it need not keep of a deleted player, whoever has asked for that.</summary>
+    /// <summary>Erases a deleted player's data, except for records that must stay. It runs for each deletion.</summary>
     Task EraseAsync(PeerId player) => Task.CompletedTask;
 }
